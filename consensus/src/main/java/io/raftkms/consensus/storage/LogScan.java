@@ -201,10 +201,20 @@ public record LogScan(
                 cause);
     }
 
-    /** The membership file is no such evidence: one that came with a snapshot can be ahead of the log. */
-    private void requireTornNotApplied(RaftFiles files) throws MemberFaultException {
-        if (torn.isPresent() && snapshot.isPresent()) {
+    private void requireTornNotApplied(RaftFiles files) throws IOException, MemberFaultException {
+        if (torn.isEmpty()) {
+            return;
+        }
+        if (snapshot.isPresent()) {
             torn.get().requireAfter(snapshot.get().index(), "the snapshot in " + files.snapshotDirectory());
+        }
+        Path membership = files.configurationFile();
+        if (Files.exists(membership)) {
+            long index = LogEntryProto.parseFrom(Files.readAllBytes(membership)).getIndex();
+            // A membership that came with a snapshot can be ahead of the log.
+            if (!new SnapshotInstallation(files.current()).mayHaveBrought(index)) {
+                torn.get().requireAfter(index, membership.toString());
+            }
         }
     }
 

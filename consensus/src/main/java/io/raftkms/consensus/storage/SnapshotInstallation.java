@@ -154,6 +154,12 @@ public final class SnapshotInstallation {
         }
     }
 
+    /** Whether a received snapshot had the membership of this entry, or a later membership. */
+    boolean mayHaveBrought(long membershipIndex) throws IOException {
+        LogEntryProto group = recorded().getLastRaftConfigurationLogEntryProto();
+        return group.hasConfigurationEntry() && group.getIndex() >= membershipIndex;
+    }
+
     /** The recorded membership, if the snapshot that arrived last ends at this entry. */
     Optional<LogEntryProto> membershipOf(LogPosition snapshot) throws IOException {
         LogEntryProto group = recorded().getLastRaftConfigurationLogEntryProto();

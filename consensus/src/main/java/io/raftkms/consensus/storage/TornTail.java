@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>hole<td>one of its sectors is missing, or has only zeros apart from earlier records
  *   <tr><td>before the hole<td>its length, index and checksum are right, as far as they are there
  *   <tr><td>after the hole<td>each sector has only zeros, or is filled from its start: no stray bytes
- *   <tr><td>own files<td>run.json, the watermark and the snapshot name only earlier entries
+ *   <tr><td>own files<td>run.json, the watermark, the snapshot and an applied membership name only earlier entries
  *   <tr><td>other members<td>the hello accepts the log without these records
  * </table>
  *

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
@@ -185,9 +186,17 @@ class TornTailTest {
     }
 
     @Test
-    void acceptsAMembershipThatIsAheadOfTheLogAsAfterAnInstalledSnapshot() throws Exception {
+    void acceptsAMembershipThatIsAheadOfTheLogOnlyIfASnapshotBroughtIt() throws Exception {
         Files.write(files.configurationFile(), GroupMessages.groupEntry(3, 0).toByteArray());
         zero(SECTOR, 2 * SECTOR);
+        assertThatExceptionOfType(MemberFaultException.class)
+                .isThrownBy(this::scan)
+                .withMessageContaining(files.configurationFile().toString());
+
+        new SnapshotInstallation(files.current())
+                .begin(InstallSnapshotRequestProto.newBuilder()
+                        .setLastRaftConfigurationLogEntryProto(GroupMessages.groupEntry(3, 0))
+                        .build());
 
         assertThat(scan().highestIndex()).isZero();
     }
