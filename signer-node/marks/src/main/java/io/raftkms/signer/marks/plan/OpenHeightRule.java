@@ -69,8 +69,13 @@ final class OpenHeightRule {
                         Optional.of(key.mark()).filter(mark -> !mark.endsHeight() && mark.step() != Step.PROPOSAL))
                 .flatMap(Optional::stream)
                 .anyMatch(vote -> vote.compareTo(known) > 0);
-        boolean skipsUnreadBlocks =
-                chain.hasRpc() && commits.trouble().isPresent() && OpenVotes.heightAfter(known) < open;
+        long firstUnknown = OpenVotes.heightAfter(known);
+        boolean searched = commits.trouble().isEmpty()
+                && chain.status()
+                        .found()
+                        .filter(node -> node.earliest() <= firstUnknown)
+                        .isPresent();
+        boolean skipsUnreadBlocks = firstUnknown < open && !searched;
         if (refuted || skipsUnreadBlocks) {
             return Optional.empty();
         }

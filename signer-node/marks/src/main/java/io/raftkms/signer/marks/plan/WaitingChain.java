@@ -183,7 +183,8 @@ final class WaitingChain {
             say.accept(
                     "note: the key may have signed after the state file was written, so the file alone is not enough");
         }
-        return facts.chain().hasRpc() || linked.count() > 1 ? rule.byNetwork() : rule.byOperatorsWord();
+        boolean commandIsWord = !facts.chain().hasRpc() && (linked.count() == 1 || file.isPresent());
+        return commandIsWord ? rule.byOperatorsWord() : rule.byNetwork();
     }
 
     /** The last signer's state, if the key can already vote above this floor: a confirmed mark, or a verified state file. */

@@ -488,10 +488,17 @@ class PlannerTest {
         Intent intent = Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
         assertThat(word(intent)).isEmpty();
 
+        chain.earliest = 100;
+        assertRefused(
+                Intent.takeOver(KEY, file(98), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.WATCH_NOT_DONE);
+
         chain.signed = precommit(100);
         assertRefused(intent, MessageCode.WATCH_NOT_DONE);
         chain.unreadable = true;
         assertRefused(intent, MessageCode.WATCH_NOT_DONE);
+        chain.hasRpc = false;
+        assertThat(word(intent)).isPresent();
     }
 
     @Test

@@ -17,6 +17,7 @@ final class ScriptedChain implements ChainProbe {
     static final String OTHER = "F".repeat(40);
 
     long newest = 100;
+    long earliest = 1;
     String nodeKey = OTHER;
     Map<String, Long> powers;
     HeightRoundStep signed;
@@ -62,7 +63,7 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<NodeStatus> status() {
-        return read(new NodeStatus(newest, readAt, 1, false, nodeKey, "first"));
+        return read(new NodeStatus(newest, readAt, earliest, false, nodeKey, "first"));
     }
 
     @Override
