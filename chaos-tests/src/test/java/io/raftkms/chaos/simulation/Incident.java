@@ -91,7 +91,10 @@ enum Incident {
             case NIL_VOTES -> needed ? undecided : new Truth(Verdict.DEGRADED, "nil_votes");
             case RELAYS_STOP -> new Truth(Verdict.DOWN, "relay_silent");
             case STANDBY_STOPS -> new Truth(Verdict.DEGRADED, "standby_unfit");
-            case RPC_FAILS -> new Truth(Verdict.DEGRADED, "rpc_failing");
+            case RPC_FAILS ->
+                new Truth(
+                        Verdict.DEGRADED,
+                        layout.relayedRpc() && layout.independentRpc() ? "spare_rpc_failing" : "rpc_failing");
             case LEAVES_THE_SET -> new Truth(Verdict.DEGRADED, "not_in_validator_set");
             case OTHERS_UPGRADE -> seesChain ? new Truth(Verdict.DEGRADED, "waiting_for_others") : undecided;
             case AWAITS_GENESIS -> new Truth(Verdict.DEGRADED, "waiting_for_genesis");

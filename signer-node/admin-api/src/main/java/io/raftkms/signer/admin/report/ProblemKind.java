@@ -45,6 +45,8 @@ public enum ProblemKind implements ProblemCode {
     RPC_FAILING,
     /** One of several RPC addresses fails. */
     SPARE_RPC_FAILING,
+    /** The leader reads fewer commits than the chain makes, because signing goes first. */
+    COMMIT_CHECK_LAGS,
     BLOCKS_NOT_SEARCHED,
     CONFIRMATION_BLOCKED;
 

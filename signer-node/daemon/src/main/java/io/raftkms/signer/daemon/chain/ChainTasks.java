@@ -1,12 +1,14 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.DaemonThreads;
-import java.time.Duration;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -14,18 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs at most one task for each chain, so that a node that hangs delays only its own chain. The tasks of a round start one
- * after another, each as soon as the one before it has ended or has had its part of half a second. So fast nodes share a
- * few threads, and only a slow node occupies a thread by itself.
+ * Runs at most one task for each chain, so that a node that hangs delays only its own chain. Tasks take turns, two at a
+ * time, and a task that outlasts its turn goes on beside the others. So any number of chains share a few threads, and only
+ * a slow node occupies a thread by itself. Thread-safe.
  */
 public final class ChainTasks {
-    private static final Duration ROUND = Duration.ofMillis(500);
+    private static final int AT_ONCE = 2;
+    private static final long TURN_MILLIS = 50;
     private static final long IDLE_SECONDS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ChainTasks.class);
 
     private final String name;
     private final Executor threads;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int turns;
 
     /**
      * @param name what failed, for the log
@@ -47,46 +52,77 @@ public final class ChainTasks {
                 DaemonThreads.named(name));
     }
 
-    /** Starts the task of each chain whose last task has ended. Returns within about half a second. */
-    public void start(Map<String, ChainTask> byChain) {
-        try {
-            for (Map.Entry<String, ChainTask> one : byChain.entrySet()) {
-                CountDownLatch ended = start(one.getKey(), one.getValue(), threads);
-                if (!ended.await(ROUND.toNanos() / byChain.size(), TimeUnit.NANOSECONDS)) {
-                    LOG.trace("chain {}: {} continues in parallel with the other chains", one.getKey(), name);
-                }
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+    /** Queues a task, unless the chain's last one has not ended. Returns at once. */
+    public void start(String chainId, ChainTask task) {
+        if (running.add(chainId)) {
+            queue(chainId, releasing(chainId, task));
         }
+    }
+
+    /** Queues a task whatever else runs for the chain. */
+    void queue(String chainId, ChainTask task) {
+        Runnable run = () -> run(chainId, task);
+        if (getsTurn(run)) {
+            begin(run);
+        }
+    }
+
+    /** As {@link #start} on the caller's thread, for a task that calls no node. */
+    void runHere(String chainId, ChainTask task) {
+        if (running.add(chainId)) {
+            run(chainId, releasing(chainId, task));
+        }
+    }
+
+    private ChainTask releasing(String chainId, ChainTask task) {
+        return () -> {
+            try {
+                task.run();
+            } finally {
+                running.remove(chainId);
+            }
+        };
     }
 
     boolean isRunning(String chainId) {
         return running.contains(chainId);
     }
 
-    /** As {@link #start} on the caller's thread, for tasks that call no node. */
-    void runHere(Map<String, ChainTask> byChain) {
-        byChain.forEach((chainId, task) -> start(chainId, task, Runnable::run));
+    private synchronized boolean getsTurn(Runnable task) {
+        if (turns == AT_ONCE) {
+            waiting.add(task);
+            return false;
+        }
+        turns++;
+        return true;
     }
 
-    private CountDownLatch start(String chainId, ChainTask task, Executor executor) {
-        if (!running.add(chainId)) {
-            return new CountDownLatch(0);
-        }
-        CountDownLatch ended = new CountDownLatch(1);
-        executor.execute(() -> {
-            try {
+    private synchronized Optional<Runnable> passTurn() {
+        turns -= waiting.isEmpty() ? 1 : 0;
+        return Optional.ofNullable(waiting.poll());
+    }
+
+    private void begin(Runnable task) {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        CompletableFuture<Void> unused = turn.thenRun(() -> passTurn().ifPresent(this::begin));
+        try {
+            threads.execute(() -> {
+                CompletableFuture<Boolean> limited = turn.completeOnTimeout(false, TURN_MILLIS, TimeUnit.MILLISECONDS);
                 task.run();
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException defect) {
-                LOG.error("chain {}: {} failed; it will run again", chainId, name, defect);
-            } finally {
-                running.remove(chainId);
-                ended.countDown();
-            }
-        });
-        return ended;
+                limited.complete(true);
+            });
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("{} does not run: the member is stopping", name);
+        }
+    }
+
+    private void run(String chainId, ChainTask task) {
+        try {
+            task.run();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException defect) {
+            LOG.error("chain {}: {} failed; it will run again", chainId, name, defect);
+        }
     }
 }

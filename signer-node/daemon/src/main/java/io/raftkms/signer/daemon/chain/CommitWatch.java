@@ -8,13 +8,12 @@ import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
-import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.evidence.RpcSources;
-import io.raftkms.signer.marks.rpc.NodeRpc;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,32 +41,13 @@ public final class CommitWatch {
     private final ClusterMember member;
     private final ChainReaders configured;
     private final LongSupplier nanoTime;
-    private final Clock clock;
-    private final Executor readers;
     private final ChainTasks tasks;
-    private final LedgerCalls ledger;
-    private final CommitCounts counts;
+    private final ChainFollower.Shared shared;
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
-    private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
+    private final Map<String, ChainFollower> chains = new ConcurrentSkipListMap<>();
     private final Map<String, BlockHistory> histories = new ConcurrentSkipListMap<>();
 
-    /** @param configured where this member's chains are read; a reload changes that */
-    public CommitWatch(ClusterMember member, ChainReaders configured, SignerMetrics metrics, LongSupplier nanoTime) {
-        this(member, configured, metrics, nanoTime, Clock.systemUTC(), ChainTasks.threads("commit-reader"));
-    }
-
-    /** @param readers runs the calls to nodes, which may take seconds */
-    CommitWatch(
-            ClusterMember member,
-            ChainReaders configured,
-            SignerMetrics metrics,
-            LongSupplier nanoTime,
-            Clock clock,
-            Executor readers) {
-        this(member, configured, (series, count) -> metrics.gauge(series, count::sum), nanoTime, clock, readers);
-    }
-
-    /** @param metrics receives each counter once */
+    /** A watch that never yields to votes. */
     public CommitWatch(
             ClusterMember member,
             ChainReaders configured,
@@ -74,14 +55,35 @@ public final class CommitWatch {
             LongSupplier nanoTime,
             Clock clock,
             Executor readers) {
-        this.clock = clock;
-        this.readers = readers;
+        this(member, configured, metrics, nanoTime, clock, readers, () -> false);
+    }
+
+    /**
+     * @param configured where this member's chains are read; a reload changes that
+     * @param metrics receives each counter once
+     * @param readers runs the calls to nodes, which may take seconds
+     * @param votesWait whether votes have waited since its last call
+     */
+    public CommitWatch(
+            ClusterMember member,
+            ChainReaders configured,
+            BiConsumer<Series, LongAdder> metrics,
+            LongSupplier nanoTime,
+            Clock clock,
+            Executor readers,
+            BooleanSupplier votesWait) {
         this.tasks = new ChainTasks("the commit check", readers);
         this.member = member;
         this.configured = configured;
         this.nanoTime = nanoTime;
-        this.ledger = new LedgerCalls(member);
-        this.counts = new CommitCounts(metrics);
+        this.shared = new ChainFollower.Shared(
+                configured,
+                readers,
+                new ReadBudget(votesWait),
+                new LedgerCalls(member),
+                new CommitCounts(metrics),
+                nanoTime,
+                clock);
     }
 
     /** Problems for the status, in the order of the chains; none if nothing is wrong. */
@@ -130,15 +132,24 @@ public final class CommitWatch {
                 .orElse(List.of());
     }
 
+    /** Reads the blocks of a chain that were left out. Ask {@link #mayReadSkipped} before each block. */
+    public Optional<SkippedBlocks> skipped(String chainId) {
+        return Optional.ofNullable(chains.get(chainId)).map(ChainFollower::skippedBlocks);
+    }
+
+    public boolean mayReadSkipped() {
+        return shared.budget().takeSpare();
+    }
+
     /** Whether the last check found the validator's own node syncing. */
     public boolean isSyncing(String chainId) {
         return Optional.ofNullable(chains.get(chainId))
-                .flatMap(ChainCommits::observation)
+                .flatMap(ChainFollower::observation)
                 .filter(seen -> seen.nodes().syncingAt() != null)
                 .isPresent();
     }
 
-    /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
+    /** Starts to compare what is new. Called again and again by one thread. */
     public void check() {
         check(configured.all(chain -> true));
     }
@@ -150,25 +161,19 @@ public final class CommitWatch {
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
-        Map<String, ChainTask> checks = new LinkedHashMap<>();
-        for (RpcSources chain : watched) {
+        shared.budget().beginRound();
+        // In a fixed order, the first chains could always use up the budget.
+        List<RpcSources> shuffled = new ArrayList<>(watched);
+        Collections.shuffle(shuffled);
+        for (RpcSources chain : shuffled) {
             try {
-                ChainCommits commits = commits(chain);
-                if (tasks.isRunning(chain.chainId())) {
-                    commits.noteLedger();
-                }
-                checks.put(chain.chainId(), () -> commits.check(leads));
+                follower(chain).start(tasks, leads);
                 unwatched.remove(chain.chainId());
             } catch (RuntimeException e) {
                 // Its message may repeat an address with a credential.
                 chains.remove(chain.chainId());
                 unwatched.add(chain.chainId());
             }
-        }
-        if (leads) {
-            tasks.start(checks);
-        } else {
-            tasks.runHere(checks);
         }
     }
 
@@ -180,20 +185,13 @@ public final class CommitWatch {
     }
 
     /** A chain whose settings have changed is read anew. */
-    private ChainCommits commits(RpcSources settings) {
-        ChainCommits known = chains.get(settings.chainId());
+    private ChainFollower follower(RpcSources settings) {
+        ChainFollower known = chains.get(settings.chainId());
         if (known != null && known.settings().equals(settings)) {
             return known;
         }
-        ChainCommits anew = new ChainCommits(
-                settings,
-                configured.reader(settings, NodeRpc.CALL),
-                Witnesses.of(settings, configured, readers, nanoTime),
-                ledger,
-                counts,
-                histories.computeIfAbsent(settings.chainId(), id -> new BlockHistory(id, nanoTime)),
-                nanoTime,
-                clock);
+        BlockHistory history = histories.computeIfAbsent(settings.chainId(), id -> new BlockHistory(id, nanoTime));
+        ChainFollower anew = new ChainFollower(settings, history, shared, true);
         chains.put(settings.chainId(), anew);
         return anew;
     }

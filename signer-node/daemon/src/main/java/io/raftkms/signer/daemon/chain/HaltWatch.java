@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.ConsensusState;
 import io.raftkms.signer.marks.rpc.HaltRule;
 import io.raftkms.signer.marks.rpc.HaltedChain;
@@ -190,14 +191,27 @@ final class HaltWatch {
         interrupted = false;
     }
 
+    /** Takes note of a commit that was read without a status. A final one shows that the next block exists. */
+    void saw(Commit commit) {
+        long height = commit.height() + (commit.isFinal() ? 1 : 0);
+        if (height > tip.orElseThrow().height()) {
+            rpc.noteBlock(height);
+            headers.put(commit.height(), commit.time());
+            advance(height, Duration.ZERO);
+        }
+    }
+
     private void advance(NodeStatus status, boolean justNow) {
-        long now = nanoTime.getAsLong();
         // At least zero, and short enough for nanoseconds whatever the header says.
         Duration age = justNow
                 ? Duration.ZERO
                 : between(Duration.ZERO, Duration.between(status.time(), clock.instant()), Duration.ofDays(36_500));
-        tip = Optional.of(new Tip(status.height(), now - age.toNanos()));
         headers.put(status.height(), status.time());
+        advance(status.height(), age);
+    }
+
+    private void advance(long height, Duration age) {
+        tip = Optional.of(new Tip(height, nanoTime.getAsLong() - age.toNanos()));
         votes = Optional.empty();
         if (headers.size() > MOST_HEADERS) {
             headers.pollFirstEntry();
@@ -337,7 +351,7 @@ final class HaltWatch {
             Map.Entry<Long, Instant> before = headers.lowerEntry(height);
             if (before != null) {
                 Duration all = Duration.between(before.getValue(), time);
-                intervals.add(all.dividedBy(height - before.getKey()));
+                intervals.add(Duration.ofMillis(all.toMillis() / (height - before.getKey())));
             }
         });
         intervals.sort(null);

@@ -22,11 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,9 +59,6 @@ final class MarkConfirmation {
     private final LedgerCalls ledger;
     private final Clock clock;
     private final LongSupplier nanoTime;
-
-    /** The witnesses that were named in the log for a vote that does not fit the chain. */
-    private final Set<String> misfits = new HashSet<>();
 
     private Optional<Attempt> attempt = Optional.empty();
     /** Serves only the alarm about a witness's votes. */
@@ -276,10 +271,7 @@ final class MarkConfirmation {
     }
 
     private Optional<Progress> judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
-        if (newest.filter(block -> sighting.contradicts(block, clock.instant())).isPresent()) {
-            if (misfits.add(sighting.node())) {
-                LOG.warn("{}", sighting.warning());
-            }
+        if (witnesses.isMisfit(sighting, newest, clock.instant())) {
             return Optional.empty();
         }
         long first =

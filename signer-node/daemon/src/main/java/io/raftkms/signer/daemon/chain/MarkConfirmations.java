@@ -25,12 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link MarkConfirmation} for each key that awaits one, while this member leads, and decides when the validator
@@ -48,6 +45,9 @@ public final class MarkConfirmations {
     /** A chain may be halted for days. */
     private static final Duration BETWEEN_IDLE_READS = Duration.ofSeconds(1);
 
+    /** For all keys together, so that the recovery of many chains leaves room for the votes of the first ones. */
+    private static final Duration BETWEEN_ANY_READS = Duration.ofMillis(20);
+
     private static final int READS_UNTIL_IDLE = 100;
     private static final Duration CALL = Duration.ofSeconds(3);
     /** The longest time without a signature for which a key counts as in use. */
@@ -55,11 +55,10 @@ public final class MarkConfirmations {
     /** The same if votes have no time: ten blocks of two seconds. */
     static final Duration UNDATED_IN_USE = Duration.ofSeconds(20);
 
-    private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmations.class);
-
     private final ClusterMember member;
     private final ChainReaders configured;
     private final Executor readers;
+    private final ChainTasks tasks;
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final LedgerCalls ledger;
@@ -84,13 +83,14 @@ public final class MarkConfirmations {
 
     /**
      * @param configured where this member's chains are read; a reload changes that
-     * @param readers gives each key a thread for as long as its chain is read, and interrupts it at the end
+     * @param readers runs the calls to nodes, which wait for no other watch
      */
     public MarkConfirmations(
             ClusterMember member, ChainReaders configured, Executor readers, Clock clock, LongSupplier nanoTime) {
         this.member = member;
         this.configured = configured;
         this.readers = readers;
+        this.tasks = new ChainTasks("the confirmation of the mark", readers);
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.ledger = new LedgerCalls(member);
@@ -232,11 +232,7 @@ public final class MarkConfirmations {
                 key, since.get(), chain, witnesses, sources.triesUsualPort(), ledger, clock, nanoTime);
         Reading reading = new Reading(confirmation, given, sources, term, new CompletableFuture<>());
         readings.put(key, reading);
-        try {
-            readers.execute(() -> read(key, reading));
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("chain {} is not read: the member is stopping", key.chainId());
-        }
+        read(key, reading, 0);
         return Optional.of(reading);
     }
 
@@ -251,27 +247,35 @@ public final class MarkConfirmations {
                 .flatMap(KeyState::awaitsConfirmation);
     }
 
-    private void read(KeyId key, Reading reading) {
-        try {
-            int idle = 0;
-            for (Optional<Long> since = awaited(key); since.isPresent(); since = awaited(key)) {
-                if (!reading.equals(readings.get(key)) || member.leadership().term() != reading.term()) {
-                    return;
+    /** @param idle how many reads in a row have found no new block */
+    private void read(KeyId key, Reading reading, int idle) {
+        tasks.queue(key.chainId(), () -> {
+            boolean goesOn = false;
+            try {
+                Optional<Long> since = awaited(key);
+                if (since.isPresent()
+                        && reading.equals(readings.get(key))
+                        && member.leadership().term() == reading.term()) {
+                    boolean isNew = reading.confirmation().step(since.get());
+                    reading.confirmation().progress().alarm().ifPresent(alarm -> alarms.put(key, alarm));
+                    goesOn = awaited(key).isPresent();
+                    if (goesOn) {
+                        readLater(key, reading, isNew ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE));
+                    }
                 }
-                idle = reading.confirmation().step(since.get()) ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE);
-                Progress progress = reading.confirmation().progress();
-                if (progress.alarm().isPresent()) {
-                    alarms.put(key, progress.alarm().get());
-                } else if (awaited(key).isPresent()) {
-                    TimeUnit.NANOSECONDS.sleep(
-                            (idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS).toNanos());
+            } finally {
+                if (!goesOn) {
+                    readings.remove(key, reading);
+                    reading.ended().complete(null);
                 }
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        } finally {
-            readings.remove(key, reading);
-            reading.ended().complete(null);
-        }
+        });
+    }
+
+    private void readLater(KeyId key, Reading reading, int idle) {
+        Duration own = idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS;
+        long pause = Math.max(own.toNanos(), BETWEEN_ANY_READS.toNanos() * readings.size());
+        CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> read(key, reading, idle));
     }
 }

@@ -37,6 +37,7 @@ final class NodeWatch {
         signedHeight = nowSigned;
         lookedNanos = signs || due ? now : lookedNanos;
         movedNanos = signs ? now : movedNanos;
+        chainWhenMoved = signs ? nowSigned : chainWhenMoved;
         return due;
     }
 

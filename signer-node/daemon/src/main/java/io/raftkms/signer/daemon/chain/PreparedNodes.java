@@ -5,7 +5,6 @@ import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,25 +44,24 @@ public final class PreparedNodes {
         this.tasks = new ChainTasks("the check of a prepared chain's node", threads);
     }
 
-    /** Asks the nodes that are due. Called every second by one thread, which it holds for up to half a second. */
+    /** Asks the nodes that are due. Called every second by one thread. */
     public void check() {
         // A standby or an independent RPC node must not hide the node that was stopped.
         List<RpcSources> wanted = readers.all(chain -> isPrepared.test(chain.id())).stream()
                 .flatMap(chain -> chain.eachNode().stream())
                 .toList();
         nodes.keySet().retainAll(wanted);
-        Map<String, ChainTask> due = new HashMap<>();
+
         for (RpcSources source : wanted) {
             try {
                 Node node = nodes.computeIfAbsent(source, one -> new Node(readers.reader(one, CALL)));
                 if (node.isDue()) {
-                    due.put(source.chainId() + ", node " + node.rpc, node::ask);
+                    tasks.start(source.chainId() + ", node " + node.rpc, node::ask);
                 }
             } catch (IllegalArgumentException unusableAddress) {
                 // The commit watch reports it.
             }
         }
-        tasks.start(due);
     }
 
     /** The nodes that have answered at least once. Calls no node, and any thread may ask. */

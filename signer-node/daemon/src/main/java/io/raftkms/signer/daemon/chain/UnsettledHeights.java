@@ -41,13 +41,18 @@ final class UnsettledHeights {
         if (!settled) {
             lacking.add(height);
         }
-        lacking.removeIf(one -> one < height - ChainCommits.MOST_BEHIND || one > height);
+        lacking.removeIf(one -> one < height - ChainFollower.MOST_BEHIND || one > height);
     }
 
-    /** The heights to ask for now, as a test that any thread may use; empty if it is not time to ask. */
-    Optional<LongPredicate> due() {
+    /**
+     * The heights to ask for now, as a test that any thread may use; empty if it is not time to ask.
+     *
+     * @param follows whether the next commit is merely not due yet
+     * @param behind whether the commits that are being compared are old
+     */
+    Optional<LongPredicate> due(boolean follows, boolean behind) {
         long now = nanoTime.getAsLong();
-        boolean stalled = now - comparedNanos >= PATIENCE_NANOS;
+        boolean stalled = behind || (!follows && now - comparedNanos >= PATIENCE_NANOS);
         if (now - askedNanos < PATIENCE_NANOS || (!stalled && lacking.isEmpty())) {
             return Optional.empty();
         }

@@ -1,154 +1,103 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.evidence.RpcSources;
-import io.raftkms.signer.marks.rpc.ChainRpc;
-import io.raftkms.signer.marks.rpc.NodeRpc;
-import io.raftkms.signer.marks.rpc.ValidatorSet;
 import io.raftkms.signer.signing.leader.VotingPower;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Whether a validator has a third of its chain's voting power. Then no round can end without its vote, so it must not
- * guess: if a leader died with a wrong guess, the chain would stand.
+ * guess: if a leader died with a wrong guess, the chain would halt. The share comes from the {@link CommitWatch}, and the
+ * last one is kept while RPC fails.
  */
 public final class VotingShare implements VotingPower {
-    private static final long INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /** A little less, because the shares of several keys are rounded. */
+    private static final double THIRD = 0.333_333_333;
+
     private static final Logger LOG = LoggerFactory.getLogger(VotingShare.class);
 
     private final ChainReaders configured;
-    private final Supplier<List<KeyId>> keys;
-    private final LongSupplier nanoTime;
-    private final Map<String, Share> shares = new ConcurrentSkipListMap<>();
-    /** Why the share of a chain is not known. */
-    private final Map<String, Problem> troubles = new ConcurrentSkipListMap<>();
-
-    private final Map<String, Source> sources = new HashMap<>();
-    private final ChainTasks tasks;
-
-    /** Made anew when {@code rpc} changes, so that a corrected address is asked at once. */
-    private record Source(RpcSources addresses, ChainRpc rpc, RetryPause retry) {}
-
-    private record Share(Source source, double part, boolean isThird, long readNanos) {}
+    private final Map<String, Double> shares = new HashMap<>();
+    private volatile Set<String> allowed = Set.of();
+    private volatile Map<String, Problem> problems = Map.of();
 
     /** @param configured where this member's chains are read; a reload changes that */
-    public VotingShare(ChainReaders configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime) {
-        this(configured, keys, nanoTime, ChainTasks.threads("share-reader"));
-    }
-
-    /** @param readers runs the calls to nodes, which may take seconds */
-    VotingShare(ChainReaders configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime, Executor readers) {
-        this.tasks = new ChainTasks("the voting power check", readers);
+    public VotingShare(ChainReaders configured) {
         this.configured = configured;
-        this.keys = keys;
-        this.nanoTime = nanoTime;
     }
 
-    /** False while it is not known, on a chain whose RPC is not {@linkplain RpcSources#isOptional optional}. */
+    /** False while the share is not known, unless the chain has no RPC, or only the usual port was tried in vain. */
     @Override
     public boolean allowsGuesses(String chainId) {
-        Share share = shares.get(chainId);
-        if (share != null) {
-            return !share.isThird();
-        }
-        RpcSources rpc = configured.sources(chainId);
-        return configured.isConfigured(chainId) && (rpc.isEmpty() || rpc.triesUsualPort());
+        return allowed.contains(chainId)
+                || (configured.isConfigured(chainId)
+                        && configured.sources(chainId).isEmpty());
     }
 
-    /**
-     * Asks the nodes of chains whose votes are guessed, every ten minutes, and sooner after a failure. Called again and
-     * again by one thread, which it holds for up to half a second.
-     */
-    public void check() {
+    /** Called again and again by one thread. */
+    public void follow(List<ChainObservation> observations) {
         Map<String, RpcSources> guessed = new HashMap<>();
         configured.all(ChainSettings::guessVotes).forEach(chain -> guessed.put(chain.chainId(), chain));
         shares.keySet().retainAll(guessed.keySet());
-        troubles.keySet().retainAll(guessed.keySet());
-        sources.entrySet().removeIf(one -> !one.getValue().addresses().equals(guessed.get(one.getKey())));
-
-        Map<String, ChainTask> due = new HashMap<>();
-        guessed.forEach((chain, addresses) -> {
-            Source source = sources.computeIfAbsent(
-                    chain,
-                    added -> new Source(
-                            addresses, configured.reader(addresses, NodeRpc.CALL), new RetryPause(nanoTime)));
-            Share known = shares.get(chain);
-            if (known == null
-                    || !known.source.equals(source)
-                    || nanoTime.getAsLong() - known.readNanos >= INTERVAL_NANOS) {
-                due.put(chain, () -> read(chain, source));
+        Set<String> free = new HashSet<>();
+        Map<String, Problem> found = new TreeMap<>();
+        for (ChainObservation seen : observations) {
+            RpcSources sources = guessed.get(seen.chainId());
+            if (sources != null && !seen.keys().isEmpty()) {
+                obstacle(seen, sources)
+                        .ifPresentOrElse(problem -> found.put(seen.chainId(), problem), () -> free.add(seen.chainId()));
+            }
+        }
+        found.forEach((chain, problem) -> {
+            if (!problems.containsKey(chain)) {
+                LOG.warn("{}", problem);
             }
         });
-        tasks.start(due);
+        allowed = free;
+        problems = found;
     }
 
-    private void read(String chain, Source source) throws InterruptedException {
-        RetryPause retry = source.retry();
-        if (!retry.isOver()) {
-            return;
+    private Optional<Problem> obstacle(ChainObservation seen, RpcSources sources) {
+        String chain = seen.chainId();
+        if (seen.keys().stream().allMatch(key -> key.votingShare() != null)) {
+            shares.put(
+                    chain,
+                    seen.keys().stream()
+                            .mapToDouble(KeyObservation::votingShare)
+                            .sum());
         }
-        Set<String> own = keys.get().stream()
-                .filter(key -> key.chainId().equals(chain))
-                .map(key -> ConsensusAddress.of(key.publicKey()).hex())
-                .collect(Collectors.toSet());
-        try {
-            ValidatorSet validators = source.rpc().validators();
-            Share share = new Share(source, validators.share(own), validators.needs(own), nanoTime.getAsLong());
-            if (share.isThird()
-                    && (shares.get(chain) == null || !shares.get(chain).isThird())) {
-                LOG.warn("{}", warning(chain, share));
-            }
-            shares.put(chain, share);
-            troubles.remove(chain);
-            retry.reset();
-        } catch (IOException e) {
-            retry.failed();
-            if (source.addresses().triesUsualPort()) {
-                troubles.remove(chain);
-            } else if (!shares.containsKey(chain)) {
-                String trouble = "chain " + chain
-                        + ": no votes are guessed until rpc reports this validator's voting power: "
-                        + e.getMessage();
-                if (troubles.put(chain, RpcRepair.noGuesses(chain, trouble)) == null) {
-                    LOG.warn("{}; trying again", trouble);
-                }
-            }
+        Double share = shares.get(chain);
+        if (share != null) {
+            return share >= THIRD ? Optional.of(warning(chain, share).ofChain(chain)) : Optional.empty();
         }
+        String cause = "chain " + chain + ": no votes are guessed until rpc reports this validator's voting power: "
+                + Objects.requireNonNullElse(seen.trouble(), "the validator set has not been read");
+        return sources.triesUsualPort() ? Optional.empty() : Optional.of(RpcRepair.noGuesses(chain, cause));
     }
 
     /** Problems for the status; none if nothing is wrong. */
     public List<Problem> warnings() {
-        return Stream.concat(
-                        troubles.values().stream(),
-                        shares.entrySet().stream()
-                                .filter(entry -> entry.getValue().isThird())
-                                .map(entry -> warning(entry.getKey(), entry.getValue())
-                                        .ofChain(entry.getKey())))
-                .toList();
+        return List.copyOf(problems.values());
     }
 
-    private static Problem warning(String chain, Share share) {
+    private static Problem warning(String chain, double share) {
         return ProblemKind.CONFIGURATION.seen(
                 "chain " + chain + ": guess_votes has no effect, because this validator has "
-                        + Math.round(share.part * 100)
+                        + Math.round(share * 100)
                         + " % of the voting power, and the chain cannot continue without its votes",
                 "Turn guess_votes off for this chain");
     }

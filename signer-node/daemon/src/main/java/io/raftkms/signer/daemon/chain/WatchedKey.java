@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -58,6 +60,9 @@ final class WatchedKey {
     /** The clock of the stopped signer's node may be ahead of this member's. */
     static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
 
+    /** From a precommit until the node usually has the block. */
+    private static final Duration UNTIL_STORED = Duration.ofMillis(400);
+
     private static final long NOT_BEGUN = -1;
     private static final Logger LOG = LoggerFactory.getLogger(WatchedKey.class);
 
@@ -81,6 +86,7 @@ final class WatchedKey {
     private Optional<Long> claimedAt = Optional.empty();
 
     private int sinceClaim;
+    private long signedHeight;
 
     WatchedKey(KeyId key, Clock clock) {
         this.key = key;
@@ -181,8 +187,11 @@ final class WatchedKey {
     }
 
     void remember(KeyState now) {
-        signed.remember(now);
-        proposals.remember(now);
+        if (!state.equals(Optional.of(now))) {
+            signed.remember(now);
+            proposals.remember(now);
+            signedHeight = signedHeightOf(now);
+        }
         if (state.map(before -> followsAnotherSigner(before, now)).orElse(true)) {
             watchedSince = clock.instant();
             watchedAbove = now.mark();
@@ -214,7 +223,19 @@ final class WatchedKey {
 
     /** The height of the newest signature that the cluster is known to have made; 0 if there is none. */
     long signedHeight() {
-        return state.map(WatchedKey::signedHeightOf).orElse(0L);
+        return signedHeight;
+    }
+
+    /** The newest block that the node's requests suggest. It only decides when a commit is read, so any clock will do. */
+    long expectedBlock() {
+        long height = signedHeight();
+        boolean decided = signed.last(height)
+                .flatMap(CanonicalMessage::parse)
+                .filter(last -> last instanceof CanonicalVote vote
+                        && !vote.blockId().isNil()
+                        && vote.timestamp().isBefore(clock.instant().minus(UNTIL_STORED)))
+                .isPresent();
+        return decided ? height : height - 1;
     }
 
     static long signedHeightOf(KeyState state) {
@@ -392,8 +413,13 @@ final class WatchedKey {
 
         /** Whether the cluster signed a precommit in any round of this height. */
         boolean has(long height) {
-            HeightRoundStep highest = signBytes.floorKey(HeightRoundStep.endOf(height));
-            return highest != null && highest.height() == height;
+            return last(height).isPresent();
+        }
+
+        Optional<ByteString> last(long height) {
+            return Optional.ofNullable(signBytes.floorEntry(HeightRoundStep.endOf(height)))
+                    .filter(highest -> highest.getKey().height() == height)
+                    .map(Map.Entry::getValue);
         }
 
         /** Whether every precommit of this height is known. */

@@ -14,8 +14,11 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -59,13 +62,6 @@ final class Witnesses {
                             && vote.dated()
                             && vote.notBefore().isBefore(believed.time()));
         }
-
-        /** For a vote that is not acted on. */
-        String warning() {
-            return "chain " + key.chainId() + ": node " + node + " shows a vote of the key at height "
-                    + vote.at().height() + " that does not fit the chain, so the vote is ignored. Check whether that"
-                    + " node still has the blocks from before a restart of the chain";
-        }
     }
 
     /** Acts on a vote. If this fails, the vote is offered again. */
@@ -74,6 +70,7 @@ final class Witnesses {
     }
 
     private final List<Witness> nodes;
+    private final Set<String> misfits = new HashSet<>();
     private final Executor threads;
     private final LongSupplier nanoTime;
 
@@ -129,6 +126,21 @@ final class Witnesses {
         if (!ended.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
             LOG.trace("the reads of other nodes continue in the background");
         }
+    }
+
+    /** Whether a vote does not fit the chain, and must not be acted on. Names each such node once in the log. */
+    boolean isMisfit(Sighting sighting, Optional<NewestBlock> believed, Instant now) {
+        boolean misfit =
+                believed.filter(block -> sighting.contradicts(block, now)).isPresent();
+        if (misfit && misfits.add(sighting.node())) {
+            LOG.warn(
+                    "chain {}: node {} shows a vote of the key at height {} that does not fit the chain, so the vote is"
+                            + " ignored. Check whether that node still has the blocks from before a restart of the chain",
+                    sighting.key().chainId(),
+                    sighting.node(),
+                    sighting.vote().at().height());
+        }
+        return misfit;
     }
 
     /** The status of each node that has answered its last look. */

@@ -6,6 +6,7 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ObservedState;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.daemon.PeriodicCheck;
+import io.raftkms.signer.daemon.chain.ChainTasks;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
@@ -27,7 +28,14 @@ record ChainParts(
         PreparedNodes prepared) {
     static ChainParts prepare(
             Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing, LinkParts links) {
-        CommitWatch commits = new CommitWatch(cluster.member(), signing.readers(), startup.metrics(), System::nanoTime);
+        CommitWatch commits = new CommitWatch(
+                cluster.member(),
+                signing.readers(),
+                (series, count) -> startup.metrics().gauge(series, count::sum),
+                System::nanoTime,
+                startup.clock(),
+                ChainTasks.threads("commit-reader"),
+                links.journal()::votesWait);
         MissedBlocks missed = new MissedBlocks(
                 cluster.member(),
                 signing.readers(),
@@ -83,9 +91,9 @@ record ChainParts(
 
     void watch(Startup startup, ClusterParts cluster) {
         Duration pause = CommitWatch.CHECK_INTERVAL;
-        // On a thread of its own: a node that hangs must not delay any other check.
+        // On a thread of its own: the work for many chains must not delay any other check.
         PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
-            votingShare.check();
+            votingShare.follow(commits.observations());
             commits.check();
             missed.check();
             prepared.check();

@@ -62,7 +62,7 @@ record SigningParts(
                 keys::chains,
                 id -> Optional.ofNullable(keys.current().definitions().get(id)),
                 cluster.peers().questions());
-        VotingShare votingShare = new VotingShare(readers, keys::ids, System::nanoTime);
+        VotingShare votingShare = new VotingShare(readers);
         ExecutorService chainReaders =
                 startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("chain-reader")));
         MarkConfirmations confirmations =

@@ -12,14 +12,11 @@ import io.raftkms.signer.admin.api.MissedRequest;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.chain.ChainReaders;
-import io.raftkms.signer.daemon.chain.ChainTask;
 import io.raftkms.signer.daemon.chain.ChainTasks;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.ReadBlock;
 import io.raftkms.signer.daemon.chain.SkippedBlocks;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
-import io.raftkms.signer.marks.evidence.RpcSources;
-import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.signing.budget.RateLimit;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import java.io.IOException;
@@ -27,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,8 +48,6 @@ public final class MissedBlocks {
     /** For all chains together, because these calls share their connections with signatures. */
     private static final int QUESTIONS_A_SECOND = 8;
 
-    private static final int READS_A_SECOND = 40;
-
     /** If the disk hangs, further pages are dropped. */
     private static final int WAITING_FOR_DISK = 2048;
 
@@ -77,7 +71,6 @@ public final class MissedBlocks {
     private final Map<String, ChainRecorder> recorders = new ConcurrentHashMap<>();
     private final Set<String> counted = new HashSet<>();
     private final RateLimit questions;
-    private final RateLimit reads;
     private long term;
 
     public MissedBlocks(
@@ -94,7 +87,6 @@ public final class MissedBlocks {
         this.observer = observer;
         this.nanoTime = nanoTime;
         this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
-        this.reads = new RateLimit(READS_A_SECOND, READS_A_SECOND, nanoTime.getAsLong());
         this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
         this.announcements = new MissAnnouncements(metrics);
     }
@@ -111,7 +103,7 @@ public final class MissedBlocks {
         };
     }
 
-    /** Records what the commit watch has read. Called again and again by one thread, which it holds for up to half a second. */
+    /** Records what the commit watch has read. Called again and again by one thread. */
     public void check() {
         Leadership now = member.leadership();
         Set<String> watched = commits.watched();
@@ -120,16 +112,14 @@ public final class MissedBlocks {
         recorders.keySet().retainAll(now.ready() && now.term() == term ? watched : Set.of());
         term = now.term();
         if (now.ready()) {
-            Map<String, ChainTask> steps = new LinkedHashMap<>();
             // In a fixed order, the first chains could always use up the limits.
             List<String> shuffled = new ArrayList<>(watched);
             Collections.shuffle(shuffled);
             for (String chainId : shuffled) {
                 ChainRecorder recorder = recorders.computeIfAbsent(
                         chainId, id -> new ChainRecorder(id, new Cluster(id, now.term()), this::nowMs));
-                steps.put(chainId, () -> recorder.advance(commits.takeBlocks(chainId), commits.isSyncing(chainId)));
+                tasks.start(chainId, () -> recorder.advance(commits.takeBlocks(chainId), commits.isSyncing(chainId)));
             }
-            tasks.start(steps);
         }
     }
 
@@ -169,8 +159,8 @@ public final class MissedBlocks {
                 threads);
     }
 
-    private synchronized boolean take(RateLimit limit) {
-        return limit.tryTake(nanoTime.getAsLong());
+    private synchronized boolean takeQuestion() {
+        return questions.tryTake(nanoTime.getAsLong());
     }
 
     private long nowMs() {
@@ -181,7 +171,6 @@ public final class MissedBlocks {
     private final class Cluster implements ChainRecorder.Surroundings {
         private final String chainId;
         private final long ledTerm;
-        private Optional<SkippedBlocks> skipped = Optional.empty();
 
         Cluster(String chainId, long ledTerm) {
             this.chainId = chainId;
@@ -190,12 +179,12 @@ public final class MissedBlocks {
 
         @Override
         public boolean mayAsk() {
-            return take(questions);
+            return takeQuestion();
         }
 
         @Override
         public boolean mayRead() {
-            return take(reads);
+            return commits.mayReadSkipped();
         }
 
         @Override
@@ -205,14 +194,8 @@ public final class MissedBlocks {
 
         @Override
         public ReadBlock read(long height) throws IOException, InterruptedException {
-            if (skipped.isEmpty()) {
-                RpcSources sources = readers.sources(chainId);
-                if (sources.isEmpty()) {
-                    throw new IOException("the chain has no RPC");
-                }
-                skipped = Optional.of(new SkippedBlocks(readers.reader(sources, NodeRpc.CALL), nanoTime));
-            }
-            return skipped.get()
+            return commits.skipped(chainId)
+                    .orElseThrow(() -> new IOException("the chain has no RPC"))
                     .read(
                             height,
                             member.ledger().keys().stream()
@@ -220,11 +203,9 @@ public final class MissedBlocks {
                                     .toList());
         }
 
-        /** The next read uses the chain's present addresses. */
         @Override
         public OptionalLong earliestAbove(long height) throws InterruptedException {
-            Optional<SkippedBlocks> failed = skipped;
-            skipped = Optional.empty();
+            Optional<SkippedBlocks> failed = commits.skipped(chainId);
             return failed.isPresent() ? failed.get().earliestAbove(height) : OptionalLong.empty();
         }
 

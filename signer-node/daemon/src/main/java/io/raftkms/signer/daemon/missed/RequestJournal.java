@@ -35,11 +35,16 @@ public final class RequestJournal implements SignatureService {
     /** For each chain, which is about 250 blocks and 50 KB. */
     static final int KEPT = 512;
 
+    /** A vote has waited if it took so much longer than the fastest recent ones of its chain, whose device may be slow. */
+    private static final long WAIT_MS = 150;
+
     private final SignatureService signatures;
+    private final AtomicLong answered = new AtomicLong();
+    private final AtomicLong waited = new AtomicLong();
     private final LongSupplier nanoTime;
     private final Map<String, Ring> chains = new ConcurrentHashMap<>();
 
-    private record Ring(AtomicReferenceArray<@Nullable Asked> slots, AtomicLong count) {}
+    private record Ring(AtomicReferenceArray<@Nullable Asked> slots, AtomicLong count, AtomicLong fastestMs) {}
 
     public RequestJournal(SignatureService signatures, LongSupplier nanoTime) {
         this.signatures = signatures;
@@ -86,7 +91,11 @@ public final class RequestJournal implements SignatureService {
         }
         Ring ring = chains.computeIfAbsent(
                 ((PrivvalRequest.OfChain) request).chainId(),
-                id -> new Ring(new AtomicReferenceArray<>(KEPT), new AtomicLong()));
+                id -> new Ring(new AtomicReferenceArray<>(KEPT), new AtomicLong(), new AtomicLong()));
+        long tookMs = nowMs() - arrivedMs;
+        long fastestMs = ring.fastestMs.updateAndGet(before -> Math.min(before + 1, tookMs));
+        answered.incrementAndGet();
+        waited.addAndGet(tookMs - fastestMs > WAIT_MS ? 1 : 0);
         DecisionLog.position(request)
                 .ifPresent(at -> ring.slots.set(
                         (int) (ring.count.getAndIncrement() % KEPT),
@@ -99,9 +108,14 @@ public final class RequestJournal implements SignatureService {
                                 link.intern(),
                                 Math.max(0, stamp.toEpochMilli()),
                                 arrivedMs,
-                                nowMs() - arrivedMs,
+                                tookMs,
                                 code(answer),
                                 answer instanceof SignatureResult.Refused)));
+    }
+
+    /** Whether more than a quarter of the requests since the last call have waited. */
+    public boolean votesWait() {
+        return 4 * waited.getAndSet(0) > answered.getAndSet(0);
     }
 
     private static @Nullable String code(SignatureResult answer) {

@@ -78,8 +78,7 @@ class AggregatedCommitsTest {
         member.commit(new Command.Enrol(key, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty())));
         ChainSettings chain =
                 new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), true)));
-        watch = new CommitWatch(
-                member, TestParts.readers(() -> List.of(chain)), metrics, () -> 0, clock, Runnable::run);
+        watch = InlineWatch.of(member, TestParts.readers(() -> List.of(chain)), metrics, () -> 0, clock);
     }
 
     @Test

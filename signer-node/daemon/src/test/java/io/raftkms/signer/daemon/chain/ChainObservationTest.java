@@ -64,13 +64,12 @@ class ChainObservationTest {
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
     private final SignerMetrics metrics = new SignerMetrics();
     private final List<URI> addresses = new ArrayList<>();
-    private final CommitWatch watch = new CommitWatch(
+    private final CommitWatch watch = InlineWatch.of(
             member,
             TestParts.readers(() -> List.of(chain(CHAIN, addresses))),
             metrics,
             nanos::get,
-            Clock.fixed(NOW, ZoneOffset.UTC),
-            Runnable::run);
+            Clock.fixed(NOW, ZoneOffset.UTC));
 
     @AutoClose
     private FakeNode node;
@@ -564,7 +563,7 @@ class ChainObservationTest {
     void nodeThatHangsDelaysNoOtherChain() {
         other.hang();
         List<ChainSettings> chains = List.of(chain("a-hangs", List.of(other.uri())), chain(CHAIN, addresses));
-        CommitWatch both = new CommitWatch(member, TestParts.readers(() -> chains), metrics, System::nanoTime);
+        CommitWatch both = InlineWatch.withThreads(member, TestParts.readers(() -> chains), metrics, System::nanoTime);
 
         for (long height = 100; height <= 102; height++) {
             Long newest = height;

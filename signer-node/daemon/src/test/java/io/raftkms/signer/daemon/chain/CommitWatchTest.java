@@ -79,13 +79,8 @@ class CommitWatchTest {
     private final KeyId keyId = new KeyId(CHAIN, key.publicKey());
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
     private final SignerMetrics metrics = new SignerMetrics();
-    private final CommitWatch watch = new CommitWatch(
-            member,
-            TestParts.readers(this::chains),
-            metrics,
-            nanos::get,
-            Clock.fixed(MOVED_IN, ZoneOffset.UTC),
-            Runnable::run);
+    private final CommitWatch watch = InlineWatch.of(
+            member, TestParts.readers(this::chains), metrics, nanos::get, Clock.fixed(MOVED_IN, ZoneOffset.UTC));
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(CommitWatch.class.getPackageName());
     private FakeNode node;
@@ -119,13 +114,12 @@ class CommitWatchTest {
                 Optional.of(TestParts.commits(List.of(URI.create("ftp://127.0.0.1:1")), false)),
                 false,
                 false);
-        CommitWatch both = new CommitWatch(
+        CommitWatch both = InlineWatch.of(
                 member,
                 TestParts.readers(() -> List.of(odd, chains().get(0))),
                 metrics,
                 nanos::get,
-                Clock.fixed(MOVED_IN, ZoneOffset.UTC),
-                Runnable::run);
+                Clock.fixed(MOVED_IN, ZoneOffset.UTC));
 
         both.check();
 
@@ -476,7 +470,7 @@ class CommitWatchTest {
         member.commitAtOnce();
         lookAt(FIRST);
         includeVoteOfACopy(FIRST + 1);
-        for (int look = 0; look <= ChainCommits.MOST_BEHIND / ChainCommits.AT_ONCE; look++) {
+        for (int look = 0; look <= ChainFollower.MOST_BEHIND / ChainFollower.AT_ONCE; look++) {
             lookAt(FIRST + 150);
         }
 
@@ -516,7 +510,7 @@ class CommitWatchTest {
 
     @Test
     void votesThatAreSignedWhileACheckWaitsAreKnownLater() {
-        CommitWatch parallel = new CommitWatch(member, TestParts.readers(this::chains), metrics, nanos::get);
+        CommitWatch parallel = InlineWatch.withThreads(member, TestParts.readers(this::chains), metrics, nanos::get);
         await().until(() -> {
             parallel.check();
             return !parallel.observations().isEmpty();
@@ -675,7 +669,7 @@ class CommitWatchTest {
     @Test
     void nodeThatKeepsFailingIsNamedAndAskedLessOften() {
         node.fail();
-        for (int failures = 1; failures < ChainCommits.TOLD_FAILURES; failures++) {
+        for (int failures = 1; failures < ChainFollower.TOLD_FAILURES; failures++) {
             lookAt(FIRST);
             lookAt(FIRST);
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(1L << failures));
@@ -720,7 +714,7 @@ class CommitWatchTest {
 
     private void failUntilTheWarning() {
         node.fail();
-        for (int failures = 0; failures < ChainCommits.TOLD_FAILURES; failures++) {
+        for (int failures = 0; failures < ChainFollower.TOLD_FAILURES; failures++) {
             nanos.addAndGet(Duration.ofMinutes(2).toNanos());
             lookAt(FIRST);
         }
@@ -746,14 +740,13 @@ class CommitWatchTest {
     }
 
     private CommitWatch failingBehindRelay(int rpcPort) {
-        CommitWatch failing = new CommitWatch(
+        CommitWatch failing = InlineWatch.of(
                 member,
                 new AbsentRpc().readers(keyId, rpcPort),
                 new SignerMetrics(),
                 nanos::get,
-                Clock.fixed(MOVED_IN, ZoneOffset.UTC),
-                Runnable::run);
-        for (int i = 0; i < ChainCommits.TOLD_FAILURES; i++) {
+                Clock.fixed(MOVED_IN, ZoneOffset.UTC));
+        for (int i = 0; i < ChainFollower.TOLD_FAILURES; i++) {
             failing.check();
             nanos.addAndGet(Duration.ofMinutes(2).toNanos());
         }

@@ -2,13 +2,17 @@ package io.raftkms.signer.daemon.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.daemon.TestParts;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +27,9 @@ class VotingShareTest {
     private final AtomicLong nanos = new AtomicLong();
     private final KeyId key = new KeyId(CHAIN, new RecordedKey(1).publicKey());
 
+    private final FakeMember member = new FakeMember();
+    private CommitWatch watch;
+
     @Test
     void aThirdOfTheVotingPowerIsRecognisedAndForgottenAgain() throws Exception {
         try (FakeNode node =
@@ -30,16 +37,20 @@ class VotingShareTest {
             VotingShare share = watching(node);
             assertThat(share.allowsGuesses(CHAIN)).as("not known yet").isFalse();
             node.hasOnePartOf(3);
-            share.check();
+            check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isFalse();
             assertThat(share.warnings()).singleElement().asString().contains(CHAIN, "33 %");
 
             node.hasOnePartOf(4);
-            share.check();
+            node.fail();
+            check(share);
+            nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+            check(share);
             assertThat(share.allowsGuesses(CHAIN)).isFalse();
             nanos.addAndGet(Duration.ofMinutes(10).toNanos());
-            share.check();
+            node.recover();
+            check(share);
             assertThat(share.allowsGuesses(CHAIN)).isTrue();
             assertThat(share.warnings()).isEmpty();
         }
@@ -51,7 +62,7 @@ class VotingShareTest {
             node.fail();
             VotingShare share = watching(node);
 
-            share.check();
+            check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isFalse();
         }
@@ -63,17 +74,17 @@ class VotingShareTest {
                 new FakeNode(CHAIN, ConsensusAddress.of(key.publicKey()).hex())) {
             VotingShare share = watching(node);
             node.fail();
-            share.check();
+            check(share);
             nanos.addAndGet(Duration.ofSeconds(2).toNanos());
-            share.check();
+            check(share);
             node.recover();
 
             nanos.addAndGet(Duration.ofSeconds(3).toNanos());
-            share.check();
+            check(share);
             assertThat(share.allowsGuesses(CHAIN)).as("within the second pause").isFalse();
 
             nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-            share.check();
+            check(share);
             assertThat(share.allowsGuesses(CHAIN)).isTrue();
             assertThat(share.warnings()).isEmpty();
         }
@@ -86,12 +97,11 @@ class VotingShareTest {
                 FakeNode good = new FakeNode(CHAIN, address)) {
             silent.fail();
             AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
-            VotingShare share = new VotingShare(
-                    TestParts.readers(() -> chainOf(configured.get())), () -> List.of(key), nanos::get, Runnable::run);
-            share.check();
+            VotingShare share = watching(TestParts.readers(() -> chainOf(configured.get())));
+            check(share);
 
             configured.set(good);
-            share.check();
+            check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isTrue();
         }
@@ -103,7 +113,7 @@ class VotingShareTest {
                 new FakeNode("chain-2", ConsensusAddress.of(key.publicKey()).hex())) {
             VotingShare share = watching(node);
 
-            share.check();
+            check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isFalse();
             assertThat(share.warnings())
@@ -118,26 +128,36 @@ class VotingShareTest {
         List<ChainSettings> chains =
                 List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.empty(), false, true));
 
-        assertThat(new VotingShare(TestParts.readers(() -> chains), () -> List.of(key), nanos::get, Runnable::run)
-                        .allowsGuesses(CHAIN))
+        assertThat(watching(TestParts.readers(() -> chains)).allowsGuesses(CHAIN))
                 .isTrue();
     }
 
     @Test
     void aRelaysAbsentRpcStopsGuessesOnlyIfAnOperatorAskedForIt() {
         for (int port : List.of(RelayNode.USUAL_RPC, 36_657)) {
-            VotingShare share =
-                    new VotingShare(new AbsentRpc().readers(key, port), () -> List.of(key), nanos::get, Runnable::run);
+            VotingShare share = watching(new AbsentRpc().readers(key, port));
 
-            share.check();
+            check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isEqualTo(port == RelayNode.USUAL_RPC);
             assertThat(share.warnings()).hasSize(port == RelayNode.USUAL_RPC ? 0 : 1);
         }
     }
 
+    private void check(VotingShare share) {
+        watch.check();
+        share.follow(watch.observations());
+    }
+
+    private VotingShare watching(ChainReaders readers) {
+        member.commit(new Command.Enrol(key, new Enrolment.NewChain(FakeNode.FIRST)));
+        member.lead(1);
+        watch = InlineWatch.of(member, readers, new SignerMetrics(), nanos::get, WatchedChain.CLOCK);
+        return new VotingShare(readers);
+    }
+
     private VotingShare watching(FakeNode node) {
-        return new VotingShare(TestParts.readers(() -> chainOf(node)), () -> List.of(key), nanos::get, Runnable::run);
+        return watching(TestParts.readers(() -> chainOf(node)));
     }
 
     private static List<ChainSettings> chainOf(FakeNode node) {

@@ -53,6 +53,9 @@ final class WatchedChain implements AutoCloseable {
     /** The first height at which the cluster may sign. */
     long first = FIRST;
 
+    boolean votesWait;
+    Clock clock = CLOCK;
+
     private final RelayedRpc relay =
             (node, chainId, question, limit) -> LoopbackRpc.read(chainId, node.port(), question);
 
@@ -93,7 +96,14 @@ final class WatchedChain implements AutoCloseable {
     void watch(List<URI> addresses, List<URI> behindRelays) {
         enrol(first - 1);
         upgrade();
-        watch = new CommitWatch(member, readers(addresses, behindRelays), metrics, nanos::get, CLOCK, Runnable::run);
+        watch = new CommitWatch(
+                member,
+                readers(addresses, behindRelays),
+                InlineWatch.counters(metrics),
+                nanos::get,
+                clock,
+                Runnable::run,
+                () -> votesWait);
         watch.check();
     }
 
@@ -165,6 +175,10 @@ final class WatchedChain implements AutoCloseable {
 
     List<String> warnings() {
         return watch.warnings().stream().map(Problem::line).toList();
+    }
+
+    List<String> codes() {
+        return watch.warnings().stream().map(problem -> problem.code().word()).toList();
     }
 
     KeyState state() {

@@ -78,10 +78,11 @@ class WitnessesTest {
         });
 
         assertThat(relayed.read).isNotEmpty();
-        assertThat(chain.seen().trouble()).contains(rpc.uri().getAuthority());
-        assertThat(chain.seen().height()).isEqualTo(FIRST);
-        assertThat(chain.seen().halted()).isNull();
-        assertThat(chain.commits("in_time")).isZero();
+        assertThat(chain.codes()).containsExactly("spare_rpc_failing");
+        assertThat(chain.warnings().get(0)).contains(rpc.uri().getAuthority());
+        assertThat(chain.seen().trouble()).isNull();
+        assertThat(chain.seen().height()).isEqualTo(FIRST + 20);
+        assertThat(chain.blocks().get(0).marks()).endsWith(".".repeat(15));
         assertThat(chain.state().pause()).isEmpty();
     }
 

@@ -101,6 +101,13 @@ public record RpcSources(
         return ChainRpc.of(chainId, trusted(relayed, limit));
     }
 
+    /** The nodes behind the relays, if addresses are trusted instead of them. */
+    public Optional<RpcSources> untrustedNodes() {
+        return addresses.isEmpty() || relays.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RpcSources(chainId, List.of(), authorities, relays, false));
+    }
+
     /** Each known node as a source of its own, those behind the relays first. */
     public List<RpcSources> eachNode() {
         return Stream.concat(

@@ -192,6 +192,16 @@ public final class ChainRpc {
         return addresses.stream().flatMap(address -> address.failure.stream()).toList();
     }
 
+    /** Whether the last {@link #status} of an address has failed in TLS, which a stopped node does not explain. */
+    public boolean failsInTls() {
+        return addresses.stream().anyMatch(address -> address.failsInTls);
+    }
+
+    /** The last commit has shown this block, so a lower status of that address is from a cache or a stuck node. */
+    public void noteBlock(long height) {
+        preferred.node.noteBlock(height);
+    }
+
     /** The addresses that answered the last {@link #status} for another chain. */
     public List<OtherChain> otherChains() {
         return addresses.stream()
@@ -258,6 +268,7 @@ public final class ChainRpc {
     /** One address, and how its last call of {@code /status} ended. */
     private static final class Address {
         private final NodeRpc node;
+        private volatile boolean failsInTls;
         private volatile Optional<NodeStatus> answer = Optional.empty();
         private volatile Optional<String> failure = Optional.empty();
         private volatile Optional<OtherChain> otherChain = Optional.empty();
@@ -282,6 +293,7 @@ public final class ChainRpc {
         CompletableFuture<NodeStatus> askStatus(String chainId) {
             CompletableFuture<NodeStatus> asked = node.askStatus(chainId).whenComplete((status, failed) -> {
                 answer = Optional.ofNullable(status);
+                failsInTls = RpcFailure.isOfTls(failed);
                 otherChain = Optional.ofNullable(failed).flatMap(wrapped -> node.otherChain(wrapped.getCause()));
                 failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause()));
             });

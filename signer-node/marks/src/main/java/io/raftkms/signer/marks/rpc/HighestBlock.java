@@ -34,6 +34,10 @@ final class HighestBlock {
         return block <= height;
     }
 
+    synchronized void note(long block) {
+        height = height == UNKNOWN ? UNKNOWN : Math.max(height, block);
+    }
+
     /** When the answers of a read that begins now are enough. */
     synchronized Predicate<List<NodeStatus>> enough() {
         long known = height;

@@ -25,7 +25,7 @@ final class Inquiry<T> {
 
     static final List<Spelling> ONCE = List.of(Spelling.PLAIN);
 
-    private static final int TOO_MANY_REQUESTS = 429;
+    static final int TOO_MANY_REQUESTS = 429;
     private static final int CLIENT_ERRORS = 4;
 
     /** One call of an address. */

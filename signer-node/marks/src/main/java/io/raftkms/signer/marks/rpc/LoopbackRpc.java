@@ -5,13 +5,19 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
- * A relay's reads of the nodes on its host. It dials only 127.0.0.1, uses no proxy, and follows no redirect. Before each
+ * A relay's reads of the nodes on its host. It dials only 127.0.0.1, uses no proxy, and follows no redirect. Before a
  * read it asks the port for {@code /status}. Unless that names the chain, the member gets a fixed sentence. Of what
  * the port has sent, it gets at most the valid chain id in a well-formed status, as an {@link OtherChainException}.
+ *
+ * <p>A commit names its chain itself. So a port that has passed this check is asked for further commits without it, until
+ * one answer is not the wanted commit of the chain. That answer is dropped.
  *
  * <p>The port may be that of a caching proxy, and a member cannot choose the {@link Spelling}. So the relay passes the cache
  * for an answer that changes, and for a commit that is unfinished.
@@ -25,17 +31,31 @@ public final class LoopbackRpc {
     /** Fails with an {@link IOException} whose message may be passed on. */
     public static CompletableFuture<RpcReply> read(String chainId, int port, RpcQuestion question) {
         URI node = URI.create("http://127.0.0.1:" + port);
+        if (question.method() != RpcMethod.COMMIT || !chainId.equals(Client.CHAINS.get(node))) {
+            return afterStatus(node, chainId, question);
+        }
+        return commit(node, chainId, question, other -> afterStatus(node, chainId, question))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        Client.CHAINS.remove(node);
+                    }
+                });
+    }
+
+    private static CompletableFuture<RpcReply> afterStatus(URI node, String chainId, RpcQuestion question) {
+        Client.CHAINS.remove(node);
         return get(node, RpcQuestion.STATUS, Spelling.PLAIN).thenCompose(status -> {
             Optional<IOException> refusal = whyNotOf(chainId, status);
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
+            Client.CHAINS.put(node, chainId);
             if (question.equals(RpcQuestion.STATUS)) {
                 return pastCache(node, question, answer -> answer.network().equals(chainId))
                         .thenApply(fresh -> fresh.orElse(status));
             }
             if (question.method() == RpcMethod.COMMIT) {
-                return commit(node, chainId, question);
+                return commit(node, chainId, question, CompletableFuture::completedFuture);
             }
             return question.height() > 0
                     ? get(node, question, Spelling.PLAIN)
@@ -45,18 +65,18 @@ public final class LoopbackRpc {
         });
     }
 
-    private static CompletableFuture<RpcReply> commit(URI node, String chainId, RpcQuestion question) {
-        long height = question.height();
+    /** @param otherwise for a reply that is not this commit of the chain */
+    private static CompletableFuture<RpcReply> commit(
+            URI node, String chainId, RpcQuestion question, Function<RpcReply, CompletableFuture<RpcReply>> otherwise) {
+        NodeAnswer.Reading<Boolean> isFinal = answer -> answer.isFinalCommit(chainId, question.height());
         return get(node, question, Spelling.PLAIN).thenCompose(plain -> {
-            boolean unfinished =
-                    holds(plain, answer -> !answer.commit(chainId, height).isFinal());
-            return unfinished
-                    ? pastCache(
-                                    node,
-                                    question,
-                                    answer -> answer.commit(chainId, height).isFinal())
-                            .thenApply(fresh -> fresh.orElse(plain))
-                    : CompletableFuture.completedFuture(plain);
+            try {
+                return NodeAnswer.read("the node", plain, isFinal)
+                        ? CompletableFuture.completedFuture(plain)
+                        : pastCache(node, question, isFinal).thenApply(fresh -> fresh.orElse(plain));
+            } catch (IOException noCommit) {
+                return otherwise.apply(plain);
+            }
         });
     }
 
@@ -80,7 +100,7 @@ public final class LoopbackRpc {
     }
 
     private static CompletableFuture<RpcReply> get(URI node, RpcQuestion question, Spelling spelling) {
-        return NodeHttp.get(Client.HTTP, node, spelling.of(question), CALL, () -> {});
+        return NodeHttp.get(Client.HTTP, node, spelling.of(question), CALL, head -> {});
     }
 
     private static Optional<IOException> whyNotOf(String chainId, RpcReply status) {
@@ -101,6 +121,9 @@ public final class LoopbackRpc {
     private static final class Client {
         static final HttpClient HTTP =
                 BoundedCall.client().proxy(HttpClient.Builder.NO_PROXY).build();
+
+        /** The chain that the last answer of each port has named. */
+        static final Map<URI, String> CHAINS = new ConcurrentHashMap<>();
 
         private Client() {}
     }

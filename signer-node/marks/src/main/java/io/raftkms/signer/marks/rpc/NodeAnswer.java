@@ -1,6 +1,10 @@
 package io.raftkms.signer.marks.rpc;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrintableText;
@@ -43,47 +47,62 @@ record NodeAnswer(JsonNode result) {
     /** Longer than any address or hash. */
     private static final int MAX_NAME_CHARS = 100;
 
+    /** Reads only an answer that is within all limits of the filter, and too small to wait for its turn. */
+    private static final JsonFactory SMALL = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(LargeAnswers.VALUES)
+                    .maxNestingDepth(AnswerFilter.MAX_DEPTH)
+                    .maxStringLength(AnswerFilter.MAX_TOKEN)
+                    .maxNameLength(MAX_NAME_CHARS)
+                    .build())
+            .build();
+
     /** Takes from an answer what is needed, so that the answer itself is not held. */
     interface Reading<T> {
         T of(NodeAnswer answer) throws IOException;
     }
 
     /**
-     * Reads a response. It is filtered first, since a relay may have passed it on as the node sent it.
+     * Reads a response. A relay may have passed it on as the node sent it, so a large one is filtered first. So is a
+     * consensus state, whose votes the filter rewrites.
      *
      * @param source what was asked, for messages
      */
     static <T> T read(String source, RpcReply reply, Reading<T> reading) throws IOException {
-        AnswerFilter filter = new AnswerFilter();
         boolean large = reply.body().length > LargeAnswers.BYTES;
+        Optional<JsonNode> small = large ? Optional.empty() : parse(SMALL, reply.body());
+        if (small.filter(answer -> !answer.path("result").has("round_state")).isPresent()) {
+            return reading.of(unwrap(source, reply.status(), small));
+        }
+        AnswerFilter filter = new AnswerFilter();
         byte[] kept = LargeAnswers.inTurnIf(large, () -> {
             filter.feed(ByteBuffer.wrap(reply.body()));
             return filter.finish();
         });
-        return LargeAnswers.inTurnIf(large || filter.values() > LargeAnswers.VALUES, () -> {
-            NodeAnswer answer;
-            try {
-                answer = unwrap(reply.status(), kept);
-            } catch (IOException e) {
-                throw new IOException(source + " returned " + e.getMessage(), e);
-            }
-            return reading.of(answer);
-        });
+        return LargeAnswers.inTurnIf(
+                large || filter.values() > LargeAnswers.VALUES,
+                () -> reading.of(unwrap(source, reply.status(), parse(Json.LENIENT.getFactory(), kept))));
+    }
+
+    private static Optional<JsonNode> parse(JsonFactory limits, byte[] body) {
+        try (JsonParser parser = limits.createParser(body)) {
+            JsonNode tree = Json.LENIENT.readTree(parser);
+            return Optional.of(Network.toStockAnswer(tree == null ? MissingNode.getInstance() : tree));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     /** CometBFT sends errors with a reason in the body, with status 500; older versions use status 200. */
-    private static NodeAnswer unwrap(int status, byte[] body) throws IOException {
-        JsonNode answer;
-        try {
-            answer = Network.toStockAnswer(Json.LENIENT.readTree(body));
-        } catch (IOException e) {
-            throw new IOException("status " + status + " and no JSON", e);
-        }
+    private static NodeAnswer unwrap(String source, int status, Optional<JsonNode> parsed) throws IOException {
+        String returned = source + " returned status " + status;
+        JsonNode answer = parsed.orElseThrow(() -> new IOException(returned + " and no JSON"));
         if (answer.hasNonNull("error")) {
-            throw new IOException("status " + status + " and the error " + reason(answer.path("error")));
+            throw new IOException(returned + " and the error " + reason(answer.path("error")));
         }
         if (status != OK || !answer.has("result")) {
-            throw new IOException("status " + status + (status == OK ? " and no result" : ""));
+            throw new IOException(returned + (status == OK ? " and no result" : ""));
         }
         return new NodeAnswer(answer.path("result"));
     }
@@ -122,21 +141,32 @@ record NodeAnswer(JsonNode result) {
         return status;
     }
 
-    /** @throws IOException also if the header names another chain */
-    Commit commit(String chainId, long height) throws IOException {
-        JsonNode header = result.path("signed_header").path("header");
+    /** @throws IOException if the answer is not this commit of this chain */
+    boolean isFinalCommit(String chainId, long height) throws IOException {
         JsonNode commit = result.path("signed_header").path("commit");
         if (height(commit, "height") != height || !commit.path("signatures").isArray()) {
             throw new IOException("the answer is not the commit of height " + height);
         }
-        requireChain(chainId, header.path("chain_id").asText());
+        requireChain(
+                chainId,
+                result.path("signed_header").path("header").path("chain_id").asText());
+        return result.path("canonical").asBoolean(false);
+    }
+
+    /** @throws IOException also if the header names another chain */
+    Commit commit(String chainId, long height) throws IOException {
+        boolean isFinal = isFinalCommit(chainId, height);
+        JsonNode header = result.path("signed_header").path("header");
+        JsonNode commit = result.path("signed_header").path("commit");
         Instant time = time(header, "time");
         Map<String, Optional<Precommit>> precommits = new HashMap<>();
+        Map<String, Instant> seconds = new HashMap<>();
         Optional<BlockId> block = Precommit.readableBlockId(commit);
         for (JsonNode one : commit.path("signatures")) {
             if (one.path("block_id_flag").asInt() != ABSENT) {
                 precommits.put(
-                        address(one.path("validator_address")), Precommit.parse(height, time, commit, block, one));
+                        address(one.path("validator_address")),
+                        Precommit.parse(height, time, commit, block, one, seconds));
             }
         }
         return new Commit(
@@ -145,7 +175,7 @@ record NodeAnswer(JsonNode result) {
                 block.orElse(BlockId.NIL),
                 time,
                 precommits,
-                result.path("canonical").asBoolean(false),
+                isFinal,
                 commit.path("signatures").size(),
                 shortened(header.path("validators_hash").asText()));
     }
@@ -218,7 +248,11 @@ record NodeAnswer(JsonNode result) {
     /** Upper-case hex, from hex or bech32. */
     private static String address(JsonNode written) {
         String text = shortened(written.asText());
-        String hex = text.chars().allMatch(HexFormat::isHexDigit)
+        int digits = 0;
+        while (digits < text.length() && HexFormat.isHexDigit(text.charAt(digits))) {
+            digits++;
+        }
+        String hex = digits == text.length()
                 ? text
                 : Bech32.decode(text)
                         .flatMap(Bech32::bytes)

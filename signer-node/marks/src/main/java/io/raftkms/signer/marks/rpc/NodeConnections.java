@@ -3,6 +3,7 @@ package io.raftkms.signer.marks.rpc;
 import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.io.ExtraAuthorities;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -19,7 +20,9 @@ import org.slf4j.LoggerFactory;
  * The connections to RPC addresses. A firewall or a load balancer can drop a connection without telling either end. Java
  * would go on using it: an HTTP/2 connection until the kernel gives up, and each pooled HTTP/1.1 connection for one more
  * call. So a call whose response has not begun after a third of its time is made once more with a new client, and the
- * first response counts. That also passes a node that hangs behind a load balancer. Thread-safe.
+ * first response counts. That also passes a node that hangs behind a load balancer.
+ *
+ * <p>After status 429, no reader in this process calls that address until its {@code Retry-After} is over. Thread-safe.
  */
 final class NodeConnections {
     /** What Java buffers for each HTTP/2 call whose reader is busy. Its default is 16 MiB, and no builder can set it. */
@@ -31,12 +34,17 @@ final class NodeConnections {
     /** Longer than any call that was given the old client. */
     private static final Duration UNTIL_CLOSED = Duration.ofMinutes(1);
 
+    private static final long USUAL_RETRY_SECONDS = 2;
+    private static final long MOST_RETRY_SECONDS = 60;
+
     private static final Map<ExtraAuthorities, NodeConnections> SHARED = new ConcurrentHashMap<>();
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
 
     private final ExtraAuthorities authorities;
     /** The addresses to which the client may have a connection. */
     private final Set<URI> connected = new HashSet<>();
+
+    private final Map<URI, Long> limitedUntilNanos = new ConcurrentHashMap<>();
 
     private HttpClient client;
     private long renewedNanos = System.nanoTime() - BETWEEN_RENEWALS.toNanos();
@@ -54,6 +62,9 @@ final class NodeConnections {
     /** As {@link NodeHttp#get}. */
     CompletableFuture<RpcReply> get(URI base, String path, Duration limit) {
         long beganNanos = System.nanoTime();
+        if (limitedUntilNanos.getOrDefault(base, beganNanos) - beganNanos > 0) {
+            return CompletableFuture.failedFuture(new IOException("the server limits its callers (status 429)"));
+        }
         CompletableFuture<Boolean> silent = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, limit.toNanos() / PARTS_OF_A_CALL, TimeUnit.NANOSECONDS);
         CompletableFuture<RpcReply> first = call(client(), base, path, limit, () -> silent.complete(false))
@@ -67,7 +78,15 @@ final class NodeConnections {
     }
 
     private CompletableFuture<RpcReply> call(HttpClient used, URI base, String path, Duration limit, Runnable begun) {
-        return NodeHttp.get(used, base, path, limit, () -> {
+        return NodeHttp.get(used, base, path, limit, head -> {
+            if (head.statusCode() == Inquiry.TOO_MANY_REQUESTS) {
+                long seconds = head.headers()
+                        .firstValue("Retry-After")
+                        .filter(text -> text.matches("[0-9]{1,9}"))
+                        .map(text -> Math.min(Long.parseLong(text), MOST_RETRY_SECONDS))
+                        .orElse(USUAL_RETRY_SECONDS);
+                limitedUntilNanos.put(base, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds));
+            }
             begun.run();
             responded(used, base);
         });

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One call of a node over HTTP, by a member, a command or a relay. The body passes an {@link AnswerFilter} as it arrives. */
 final class NodeHttp {
@@ -38,7 +39,8 @@ final class NodeHttp {
      * @param path with the query
      * @param begun runs when the head of the response has come
      */
-    static CompletableFuture<RpcReply> get(HttpClient http, URI base, String path, Duration limit, Runnable begun) {
+    static CompletableFuture<RpcReply> get(
+            HttpClient http, URI base, String path, Duration limit, Consumer<HttpResponse.ResponseInfo> begun) {
         long deadline = System.nanoTime() + limit.toNanos();
         AnswerLease room = MEMORY.lease(base.toString());
         CompletableFuture<RpcReply> givenUp = new CompletableFuture<>();
@@ -48,7 +50,7 @@ final class NodeHttp {
                         HttpRequest.newBuilder(URI.create(root.replaceAll("/+$", "") + path))
                                 .build(),
                         head -> {
-                            begun.run();
+                            begun.accept(head);
                             return new FilteredBody(head.statusCode(), room, givenUp);
                         },
                         Duration.ofNanos(deadline - System.nanoTime())))

@@ -275,6 +275,10 @@ public final class NodeRpc {
         return state;
     }
 
+    void noteBlock(long height) {
+        highest.note(height);
+    }
+
     boolean isRelayed() {
         return relayed;
     }

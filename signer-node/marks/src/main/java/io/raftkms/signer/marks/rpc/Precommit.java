@@ -11,6 +11,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,6 +34,8 @@ public record Precommit(
     /** {@code BlockIDFlagCommit}: the vote is for the block; any other vote in a commit is for nil. */
     private static final int FOR_THE_BLOCK = 2;
 
+    private static final int NANO_DIGITS = 9;
+
     /** The vote that the signature has to cover. */
     public CanonicalVote vote(String chainId) {
         CanonicalVote vote = new CanonicalVote(
@@ -50,16 +53,22 @@ public record Precommit(
      *
      * @param commit the whole commit, which contains the round
      * @param committed its block, if that is readable; all precommits share it
+     * @param seconds see {@link #time}
      */
     static Optional<Precommit> parse(
-            long height, Instant blockTime, JsonNode commit, Optional<BlockId> committed, JsonNode one) {
+            long height,
+            Instant blockTime,
+            JsonNode commit,
+            Optional<BlockId> committed,
+            JsonNode one,
+            Map<String, Instant> seconds) {
         try {
             int flag = one.path("block_id_flag").asInt();
             int stockFlag = Network.stockCommitFlag(flag);
             Optional<BlockId> block = stockFlag != FOR_THE_BLOCK
                     ? Optional.of(BlockId.NIL)
                     : one.has("block_id") ? readableBlockId(one) : committed;
-            Instant timestamp = Instant.parse(one.path("timestamp").asText());
+            Instant timestamp = time(one.path("timestamp").asText(), seconds);
             byte[] signature = Base64.getDecoder().decode(one.path("signature").asText(""));
             if (block.isEmpty() || !GoTime.isEncodable(timestamp)) {
                 return Optional.empty();
@@ -75,6 +84,19 @@ public record Precommit(
         } catch (IllegalArgumentException | DateTimeException malformed) {
             return Optional.empty();
         }
+    }
+
+    /** As {@link Instant#parse}, which is slow. The votes of a commit share a few whole seconds, so each is parsed once. */
+    static Instant time(String text, Map<String, Instant> seconds) {
+        int point = text.indexOf('.');
+        int digits = text.length() - point - 2;
+        if (point < 0 || digits < 1 || digits > NANO_DIGITS || !text.endsWith("Z")) {
+            return Instant.parse(text);
+        }
+        int nanos =
+                Integer.parseInt("0" + text.substring(point + 1, text.length() - 1) + "0".repeat(NANO_DIGITS - digits));
+        return seconds.computeIfAbsent(text.substring(0, point), whole -> Instant.parse(whole + "Z"))
+                .plusNanos(nanos);
     }
 
     /** The field {@code block_id}; empty if it is malformed. */

@@ -25,9 +25,7 @@ final class RpcFailure {
 
     /** @param limit the call's time limit */
     static String reason(Throwable failure, Duration limit) {
-        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MOST_CAUSES)
-                .toList();
+        List<Throwable> causes = causes(failure);
         for (Throwable cause : causes) {
             if (cause instanceof UnusableAnswerException || cause instanceof NoTrustStoreException) {
                 return cause.getMessage();
@@ -56,6 +54,17 @@ final class RpcFailure {
             return "the answer is not HTTP; is this the node's RPC port?";
         }
         return "the connection was closed before the answer was complete";
+    }
+
+    static boolean isOfTls(Throwable failure) {
+        return causes(failure).stream()
+                .anyMatch(cause -> cause instanceof SSLException || cause instanceof CertificateException);
+    }
+
+    private static List<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .toList();
     }
 
     private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

@@ -74,6 +74,9 @@ public final class FakeNode implements AutoCloseable {
     /** Paths of all requests, in order. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
 
+    /** Counts all requests, also those that pass a cache. */
+    public final AtomicLong calls = new AtomicLong();
+
     private volatile long firstHeight = 1;
     private volatile long earliest = 1;
     private volatile LongFunction<Optional<SignedVote>> habit = height -> Optional.empty();
@@ -408,6 +411,7 @@ public final class FakeNode implements AutoCloseable {
 
     private void answer(HttpExchange exchange, Supplier<String> usual) throws IOException {
         String path = exchange.getRequestURI().getPath();
+        calls.incrementAndGet();
         if (path.equals("/status") && exchange.getRequestURI().getRawQuery() != null) {
             released.join();
             send(exchange, lastStatus.status(), lastStatus.body());

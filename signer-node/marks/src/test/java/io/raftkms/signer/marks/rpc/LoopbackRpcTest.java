@@ -54,6 +54,9 @@ class LoopbackRpcTest {
     @Test
     void passesOnlyTheIdOnFromANodeOfAnotherChain() {
         node.network("other-1");
+        // An earlier test may have had this port.
+        sentToTheMember(RpcQuestion.STATUS);
+        node.asked.clear();
 
         assertThat(sentToTheMember(new RpcQuestion(RpcMethod.COMMIT, 5, 0)))
                 .as("older members print this, and newer ones parse it")
@@ -126,6 +129,21 @@ class LoopbackRpcTest {
                 .reply();
         assertThat(sent.status()).isZero();
         return new String(sent.body(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void commitsNeedNoStatusUntilThePortAnswersForAnotherChain() throws Exception {
+        ChainRpc chain = reader(node.uri().getPort());
+        chain.commit(4);
+        node.asked.clear();
+        chain.commit(5);
+        node.network("other-1");
+
+        for (int read = 0; read < 2; read++) {
+            assertThat(sentToTheMember(new RpcQuestion(RpcMethod.COMMIT, 6, 0)))
+                    .isEqualTo("the node reports the chain id other-1");
+        }
+        assertThat(node.asked).containsExactly("/commit", "/commit", "/status", "/status");
     }
 
     @Test

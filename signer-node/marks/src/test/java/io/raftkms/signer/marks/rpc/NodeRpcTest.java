@@ -14,8 +14,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -116,6 +120,38 @@ class NodeRpcTest {
             sent.complete(0L);
             server.stop(0);
         }
+    }
+
+    @Test
+    void noReaderCallsAnAddressBeforeItsRetryAfter() throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        HttpServer server = server(HttpExchange::close);
+        server.createContext("/limited", exchange -> {
+            calls.incrementAndGet();
+            exchange.getResponseHeaders().add("Retry-After", "60");
+            exchange.sendResponseHeaders(429, -1);
+            exchange.close();
+        });
+        try {
+            for (int reader = 0; reader < 3; reader++) {
+                assertThatThrownBy(() ->
+                                TestRpc.node(uri(server).resolve("/limited")).status("chain-1"))
+                        .hasMessageContaining("429");
+            }
+            assertThat(calls).hasValue(1);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void timeOfAVoteIsReadAsJavaReadsIt() {
+        Map<String, Instant> seconds = new HashMap<>();
+        for (String end : List.of("Z", ".Z", ".1Z", ".001Z", ".999999999Z", ".000000001Z", ".5+02:00")) {
+            String text = "2024-02-29T23:59:59" + end;
+            assertThat(Precommit.time(text, seconds)).isEqualTo(Instant.parse(text));
+        }
+        assertThatIllegalArgumentException().isThrownBy(() -> Precommit.time("2024-02-29T23:59:59.-1Z", seconds));
     }
 
     @Test

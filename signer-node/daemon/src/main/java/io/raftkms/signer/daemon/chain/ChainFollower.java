@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.CommitWatch.CommitCounts;
+import io.raftkms.signer.daemon.chain.FollowerState.Mode;
 import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
 import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
@@ -24,6 +25,7 @@ import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.CommitSequence;
 import io.raftkms.signer.marks.rpc.ConsensusState;
+import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
@@ -37,9 +39,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,10 +56,11 @@ import org.slf4j.LoggerFactory;
  * lead searches the {@link OlderBlocks} for such signatures, so none is forgotten when a leader is lost before it has
  * raised the mark.
  *
- * <p>Everything that the status shows of the chain comes from the nodes that are believed.
- * The {@link Witnesses} only add verified votes.
+ * <p>{@link FollowerState} says when the chain is read. Everything that the status shows of the chain comes from the nodes
+ * that are believed, and the {@link Witnesses} only add verified votes. But while the chain's addresses fail, a second follower
+ * <i>stands in</i> with the nodes behind the relays. It serves the status and the record, and never writes to the ledger.
  */
-final class ChainCommits {
+final class ChainFollower {
     /** So that a check ends soon, and the status is up to date. */
     static final int AT_ONCE = 30;
     /** Older commits are skipped after an interruption. */
@@ -77,8 +82,11 @@ final class ChainCommits {
     /** How long a node may show new blocks without giving a final commit for any of them. */
     private static final long COMMIT_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** How many commits a follower that lags checks at each look. */
+    private static final int NEWEST = 2;
+
     private static final long NOT_BEGUN = -1;
-    private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ChainFollower.class);
 
     private final String chainId;
     private final RpcSources settings;
@@ -88,18 +96,21 @@ final class ChainCommits {
     private final BlockHistory history;
     private final ChainRpc node;
     private final Witnesses witnesses;
+    private final SkippedBlocks skippedBlocks;
     private final UnsettledHeights unsettled;
     private final LongSupplier nanoTime;
     private final Clock clock;
     private final RetryPause retry;
+    private final FollowerState state;
+    private final ReadBudget budget;
+    private final boolean trusted;
+    private final Optional<ChainFollower> standIn;
 
     private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
     private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
     private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
 
     private final Set<Long> foreignAt = new HashSet<>();
-    /** The witnesses that were named in the log for a vote that does not fit the chain. */
-    private final Set<String> misfits = new HashSet<>();
 
     private Optional<NewestBlock> believed = Optional.empty();
     private HaltWatch halt;
@@ -121,6 +132,9 @@ final class ChainCommits {
     /** The first of the commits in a row that were unfinished and lacked a vote. */
     private Optional<Long> unfinishedFrom = Optional.empty();
 
+    /** From when the addresses fail until their commits have been compared up to the tip again. */
+    private volatile boolean needsStandIn;
+
     private volatile List<Problem> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
 
@@ -134,26 +148,35 @@ final class ChainCommits {
             List<KeyObservation> keys,
             NodeFacts nodes) {}
 
-    ChainCommits(
-            RpcSources settings,
-            ChainRpc node,
-            Witnesses witnesses,
+    /** What the followers of all chains share. */
+    record Shared(
+            ChainReaders readers,
+            Executor threads,
+            ReadBudget budget,
             LedgerCalls ledger,
             CommitCounts counts,
-            BlockHistory history,
             LongSupplier nanoTime,
-            Clock clock) {
+            Clock clock) {}
+
+    /** @param trusted false for a stand-in */
+    ChainFollower(RpcSources settings, BlockHistory history, Shared shared, boolean trusted) {
         this.chainId = settings.chainId();
         this.settings = settings;
-        this.ledger = ledger;
+        this.trusted = trusted;
+        this.nanoTime = shared.nanoTime();
+        this.clock = shared.clock();
+        this.ledger = shared.ledger();
+        this.counts = shared.counts();
+        this.budget = shared.budget();
         this.notes = new LedgerNotes(chainId, ledger);
-        this.counts = counts;
         this.history = history;
-        this.node = node;
-        this.witnesses = witnesses;
+        this.node = shared.readers().reader(settings, NodeRpc.CALL);
+        this.witnesses =
+                trusted ? Witnesses.of(settings, shared.readers(), shared.threads(), nanoTime) : Witnesses.NONE;
+        this.standIn = settings.untrustedNodes().map(nodes -> new ChainFollower(nodes, history, shared, false));
+        this.skippedBlocks = new SkippedBlocks(node, nanoTime);
+        this.state = new FollowerState(nanoTime);
         this.unsettled = new UnsettledHeights(nanoTime);
-        this.nanoTime = nanoTime;
-        this.clock = clock;
         this.retry = new RetryPause(nanoTime);
         this.own = new NodeWatch(nanoTime);
         this.halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
@@ -169,12 +192,37 @@ final class ChainCommits {
 
     /** Problems for the status; none if nothing is wrong. Any thread may ask. */
     List<Problem> warnings() {
-        return warnings;
+        return Stream.concat(warnings.stream(), serving().stream().flatMap(other -> other.warnings.stream()))
+                .toList();
+    }
+
+    /** The stand-in, while it is needed and works. */
+    private Optional<ChainFollower> serving() {
+        return standIn.filter(other -> needsStandIn
+                && other.seen.filter(last -> last.trouble().isEmpty()).isPresent());
+    }
+
+    /** For the chain's recorder alone. */
+    SkippedBlocks skippedBlocks() {
+        return serving().orElse(this).skippedBlocks;
+    }
+
+    /** Starts a check, unless the last one still runs. Called by one thread. */
+    void start(ChainTasks tasks, boolean leads) {
+        String name = trusted ? chainId : chainId + ", own nodes";
+        if (tasks.isRunning(name)) {
+            notes.note();
+        } else if (leads) {
+            tasks.start(name, () -> check(true));
+        } else {
+            tasks.runHere(name, () -> check(false));
+        }
+        standIn.ifPresent(other -> other.start(tasks, leads && needsStandIn));
     }
 
     /** Empty unless this member led at the last check. Any thread may ask. */
     Optional<ChainObservation> observation() {
-        return seen.map(last -> {
+        return serving().orElse(this).seen.map(last -> {
             boolean halted = last.progress() == Progress.HALTED;
             boolean known = halted || last.progress() == Progress.RUNNING;
             return new ChainObservation(
@@ -198,24 +246,29 @@ final class ChainCommits {
      *
      * @param leads whether this member is the leader
      */
-    void check(boolean leads) throws InterruptedException {
+    private void check(boolean leads) throws InterruptedException {
         remember();
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
         boolean looks = own.isDue(signedHeight()) && !keys.isEmpty();
+        state.begin(signedHeight(), halt.usual());
+        boolean mustLook = state.mustLook();
+        boolean follows = state.is(Mode.FOLLOWING);
         if (!reads) {
             stopReading();
         } else if (retry.isOver() || nodeIsBack() || (looks && readsOwnNodes())) {
             try {
-                read();
-                worked();
+                read(mustLook);
             } catch (IOException e) {
                 failed(e);
             }
         }
         if (reads) {
-            hearWitnesses();
-            watchOwnNodes(looks);
+            boolean mayAsk = mustLook || !state.lags();
+            hearWitnesses(mayAsk);
+            if (mayAsk && !(follows && state.is(Mode.FOLLOWING))) {
+                watchOwnNodes(looks);
+            }
         }
         warnings = describe();
         seen = reads ? Optional.of(see()) : Optional.empty();
@@ -244,10 +297,12 @@ final class ChainCommits {
         return !isOwn(status) && !status.validator().isEmpty();
     }
 
-    private void hearWitnesses() throws InterruptedException {
-        Optional<LongPredicate> heights = unsettled.due();
+    private void hearWitnesses(boolean mayAsk) throws InterruptedException {
+        Optional<LongPredicate> heights =
+                mayAsk ? unsettled.due(state.is(Mode.FOLLOWING), needsStandIn || state.lags()) : Optional.empty();
         if (heights.isPresent() && !keys.isEmpty()) {
-            witnesses.look(List.copyOf(keys.keySet()), MOST_BEHIND, heights.get(), Duration.ZERO);
+            witnesses.look(
+                    List.copyOf(keys.keySet()), state.lags() ? NEWEST : MOST_BEHIND, heights.get(), Duration.ZERO);
         }
         try {
             witnesses.offer(this::judge);
@@ -263,11 +318,7 @@ final class ChainCommits {
         if (key == null || key.judge(sighting) == VoteFinding.NOTHING) {
             return;
         }
-        if (believed.filter(block -> sighting.contradicts(block, clock.instant()))
-                .isPresent()) {
-            if (misfits.add(sighting.node())) {
-                LOG.warn("{}", sighting.warning());
-            }
+        if (witnesses.isMisfit(sighting, believed, clock.instant())) {
             return;
         }
         ledger.complete();
@@ -292,6 +343,8 @@ final class ChainCommits {
     }
 
     private void stopReading() {
+        state.fallTo(Mode.IDLE);
+        needsStandIn = false;
         next = NOT_BEGUN;
         retry.reset();
         unsettled.reset();
@@ -303,17 +356,14 @@ final class ChainCommits {
         open = new OpenValidators(node);
     }
 
-    /** Takes note of what the cluster has signed, also while a check waits for a node. Any thread may call this. */
-    void noteLedger() {
-        notes.note();
-    }
-
     private void remember() {
         notes.take().forEach(this::remember);
     }
 
     private void remember(List<KeyState> all) {
-        history.follow(all);
+        if (trusted) {
+            history.follow(all);
+        }
         List<KeyState> enrolled = all.stream().filter(key -> !key.sealed()).toList();
         List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
         keys.keySet().retainAll(ids);
@@ -324,7 +374,45 @@ final class ChainCommits {
         }
     }
 
-    private void read() throws IOException, InterruptedException {
+    private void read(boolean mustLook) throws IOException, InterruptedException {
+        if (state.is(Mode.FOLLOWING)) {
+            follow();
+        }
+        if (state.is(Mode.FOLLOWING)) {
+            return;
+        }
+        if (mustLook || state.is(Mode.FAILING) || budget.take(1) > 0) {
+            poll(mustLook);
+            worked();
+        } else {
+            state.denied();
+        }
+    }
+
+    /** Reads the commits that the node's requests have announced. Anything unusual is left to {@link #poll}. */
+    private void follow() throws InterruptedException {
+        long expected = keys.values().stream()
+                .mapToLong(WatchedKey::expectedBlock)
+                .max()
+                .orElse(0);
+        boolean usual = !skipped
+                && expected >= next - 1
+                && expected <= next + MOST_BEHIND
+                && (!trusted || searches.size() == keys.size())
+                && searches.values().stream().noneMatch(OlderBlocks::isDue);
+        try {
+            if (usual && compareUpTo(expected) && (next >= expected || state.lags())) {
+                keptUpNanos = nanoTime.getAsLong();
+                allAnsweredNanos = node.failures().isEmpty() ? keptUpNanos : allAnsweredNanos;
+                return;
+            }
+        } catch (IOException e) {
+            LOG.debug("chain {}: the commit of block {} will be read again: {}", chainId, next, e.getMessage());
+        }
+        state.fallTo(Mode.POLLING);
+    }
+
+    private void poll(boolean mustLook) throws IOException, InterruptedException {
         NodeStatus status = node.current();
         halt.saw(status);
         long newest = status.height();
@@ -348,18 +436,28 @@ final class ChainCommits {
             skipped = true;
         } else if (skipped && next >= newest - AT_ONCE) {
             // Only after the comparison: a search raises the mark, and then the commits below it raise no alarm.
-            if (compareUpTo(newest)) {
+            if (compareUpTo(newest) && !state.lags()) {
                 beginRow(next);
             }
         }
         // The node may be pruned, or the chain may have begun above height 1.
         next = Math.max(next, Math.min(status.earliest(), newest));
-        for (WatchedKey key : List.copyOf(keys.values())) {
-            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(key, next, nanoTime)));
+        if (trusted) {
+            for (WatchedKey key : List.copyOf(keys.values())) {
+                search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(key, next, nanoTime)));
+            }
         }
         compareUpTo(newest);
-
+        if (mustLook && state.lags()) {
+            // These commits are counted when their turn comes.
+            for (long height = Math.max(next, newest - NEWEST); height < newest; height++) {
+                judge(node.commit(height));
+            }
+            state.looked();
+        }
         long signed = signedHeight();
+        state.polled(newest, isTip && signed >= newest);
+        needsStandIn &= next < newest - 1 && !state.lags();
         boolean quiet = halt.isDue(signed);
         if (isTip && next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
             validators.followNewest(newest, addresses());
@@ -395,14 +493,24 @@ final class ChainCommits {
     /** Returns false if the time has run out. */
     private boolean compareUpTo(long newest) throws IOException, InterruptedException {
         // The commit of the newest block may still grow.
-        long end = Math.min(newest, next + AT_ONCE);
+        long wanted = Math.min(newest - next, AT_ONCE);
+        long end = next + budget.take(wanted);
         long began = nanoTime.getAsLong();
+        if (end < next + wanted) {
+            state.denied();
+            keptUpNanos = began;
+        } else if (end >= newest) {
+            state.caughtUp();
+        }
         CommitSequence commits = new CommitSequence(node, next, end);
         while (next < end && nanoTime.getAsLong() - began < COMPARE_NANOS) {
             Commit commit;
             try {
                 commit = commits.next();
             } catch (IOException e) {
+                if (state.is(Mode.FOLLOWING)) {
+                    throw e;
+                }
                 long earliest = node.earliestAbove(next).orElseThrow(() -> e);
                 next = Math.max(earliest, Math.min(newest, earliest + ChainRpc.PRUNING_MARGIN));
                 skipped = true;
@@ -413,6 +521,10 @@ final class ChainCommits {
                 return true;
             }
             compare(next, commit);
+            if (state.is(Mode.FOLLOWING) && next >= halt.tip().orElseThrow().height()) {
+                halt.saw(commit);
+                believed = Optional.of(new NewestBlock(next, commit.time()));
+            }
             if (conclusive) {
                 keptUpNanos = nanoTime.getAsLong();
                 unfinishedFrom = Optional.empty();
@@ -463,15 +575,24 @@ final class ChainCommits {
                 key.mark().asMark());
     }
 
-    private void compare(long height, Commit commit) throws IOException, InterruptedException {
+    /** Acts on the votes of other signers in a commit. */
+    private Map<WatchedKey, CommitResult> judge(Commit commit) throws IOException, InterruptedException {
         // Its votes were signed before it was read, so the ledger is read after it.
         remember();
         Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
         for (WatchedKey key : List.copyOf(keys.values())) {
-            Comparison comparison = certain(key, height, commit);
-            act(key, comparison.finding(), height);
+            Comparison comparison = certain(key, commit.height(), commit);
+            act(key, comparison.finding(), commit.height());
             results.put(key, comparison.result());
         }
+        if (results.containsValue(CommitResult.FOREIGN)) {
+            count(commit.height(), CommitResult.FOREIGN);
+        }
+        return results;
+    }
+
+    private void compare(long height, Commit commit) throws IOException, InterruptedException {
+        Map<WatchedKey, CommitResult> results = judge(commit);
         validators.follow(commit, addresses());
         boolean settled = true;
         for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
@@ -484,12 +605,16 @@ final class ChainCommits {
             }
         }
         unsettled.compared(height, settled);
-        history.add(commit, keys.values());
+        state.compared(
+                settled && results.containsValue(CommitResult.IN_TIME) && !results.containsValue(CommitResult.FOREIGN));
+        if (serving().isEmpty()) {
+            history.add(commit, keys.values());
+        }
     }
 
     /** Several nodes may show the same foreign vote. */
     private void count(long height, CommitResult result) {
-        if (result != CommitResult.FOREIGN || foreignAt.add(height)) {
+        if (result == CommitResult.FOREIGN ? foreignAt.add(height) : serving().isEmpty()) {
             counts.add(chainId, result);
         }
         foreignAt.removeIf(one -> Math.abs(one - height) > 2 * MOST_BEHIND);
@@ -507,6 +632,10 @@ final class ChainCommits {
         Comparison first = key.compare(height, commit);
         if (first.finding() == VoteFinding.NOTHING) {
             return first;
+        }
+        if (!trusted) {
+            // The trusted follower hears these nodes as witnesses.
+            return new Comparison(CommitResult.UNKNOWN);
         }
         ledger.complete();
         remember();
@@ -530,11 +659,15 @@ final class ChainCommits {
         signedAtFailure = signedHeight();
         retry.failed();
         failure = e.getMessage();
+        state.fallTo(Mode.FAILING);
+        // A server that limits its callers answers now and then, but too seldom to keep up.
+        needsStandIn |= standIn.isPresent()
+                && (retry.failures() >= BLIND_FAILURES || signedHeight() - next > UNFINISHED_BLOCKS);
         if (retry.failures() >= BLIND_FAILURES) {
             halt.interrupt();
         }
         if (retry.failures() == TOLD_FAILURES && own.syncingAt().isEmpty() && !isBeforeGenesis()) {
-            LOG.warn("{}; trying again", notCompared(failure));
+            LOG.warn("{}; trying again", serving().isPresent() ? onlyOwnNodes() : notCompared(failure));
         }
     }
 
@@ -563,9 +696,14 @@ final class ChainCommits {
         return halt.tip().isEmpty()
                 && node.answers().isEmpty()
                 && !own.hasAnswered()
+                && !node.failsInTls()
                 && otherChain().isEmpty()
                 && !keys.isEmpty()
                 && keys.values().stream().allMatch(WatchedKey::isNew);
+    }
+
+    private String onlyOwnNodes() {
+        return "chain " + chainId + ": only the validator's own node is read, because rpc fails: " + failure;
     }
 
     private String behind(long newest) {
@@ -604,16 +742,33 @@ final class ChainCommits {
     private List<Problem> describe() {
         List<Problem> found = new ArrayList<>();
         alarms.values().forEach(alarm -> alarm.warning().ifPresent(found::add));
-        keys.values().forEach(key -> key.warnings().forEach(found::add));
+        boolean replaced = serving().isPresent();
+        if (!replaced) {
+            keys.values().forEach(key -> key.warnings().forEach(found::add));
+        }
         searches.values().forEach(older -> older.warning().ifPresent(found::add));
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
         boolean fellSilent =
                 keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
         // That line also has the remedy for a node that reports another chain id.
         boolean mistaken = keys.isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
+        // A node that has not connected yet would explain failing RPC in the status, and so hide a wrong certificate.
+        ProblemKind kind =
+                node.failsInTls() && signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;
         trouble(TOLD_FAILURES)
                 .filter(why -> !fellSilent && !mistaken)
-                .ifPresent(why -> found.add(ProblemKind.RPC_FAILING.seen(notCompared(why), repair())));
+                .ifPresent(why -> found.add(
+                        replaced && kind == ProblemKind.RPC_FAILING
+                                ? ProblemKind.SPARE_RPC_FAILING.seen(
+                                        onlyOwnNodes(),
+                                        Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings)))
+                                : kind.seen(notCompared(why), repair())));
+        if (state.hasLaggedLong()) {
+            found.add(ProblemKind.COMMIT_CHECK_LAGS.seen(
+                    "chain " + chainId + ": commits are checked late, because signing goes first. The newest ones are"
+                            + " still checked for a second signer",
+                    "If this lasts, give the members and the relay more processor time"));
+        }
         if (next != NOT_BEGUN
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
