@@ -371,12 +371,18 @@ final class Link implements ConnectionOwner {
         });
     }
 
-    /** Calls {@link #stop} after the node's next precommit, or at once if the node does not use this link. */
-    CompletableFuture<Void> stopAfterPrecommit() {
+    /**
+     * Calls {@link #stop} after the node's first precommit between these times from now, or else at the later time. A link
+     * that the node does not use stops at once.
+     */
+    CompletableFuture<Void> stopAfterPrecommit(Duration earliest, Duration latest) {
         if (status.state() != LinkState.ADMITTED) {
             return stop();
         }
-        loop.execute(() -> stopsAfterPrecommit = true);
+        Future<?> unusedStart = after(earliest, () -> stopsAfterPrecommit = true);
+        Future<?> unusedEnd = after(latest, () -> {
+            CompletableFuture<Void> unused = stop();
+        });
         return closed;
     }
 

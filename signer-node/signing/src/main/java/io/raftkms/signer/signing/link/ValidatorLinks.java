@@ -36,6 +36,10 @@ public final class ValidatorLinks implements AutoCloseable {
     private static final Duration SHUTDOWN = Duration.ofSeconds(2);
     /** A node needs 100 ms to change its signer. On a chain with longer blocks than this, that is harmless at any time. */
     private static final Duration FAST_BLOCK = Duration.ofSeconds(2);
+    /** The pause between the handovers of two links. Each costs the next process a handshake, in code that is still cold. */
+    private static final Duration HANDOVER_STEP = Duration.ofMillis(100);
+    /** The limit for the sum of these pauses. {@code relay update} waits for 30 s. */
+    private static final Duration ALL_HANDOVERS = Duration.ofSeconds(10);
 
     private final EventLoopGroup loops;
     private final ExecutorService resolver;
@@ -137,11 +141,18 @@ public final class ValidatorLinks implements AutoCloseable {
         return CompletableFuture.allOf(links.values().stream().map(Link::stop).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Ends the links of fast chains at a time when their nodes need no signature. Blocks; {@link #close} ends the others. */
+    /** Ends the links a few at a time, and those of fast chains when their nodes need no signature. Blocks. */
     public void stopBetweenHeights() {
-        CompletableFuture.allOf(
-                        links.values().stream().map(Link::stopAfterPrecommit).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, FAST_BLOCK.toMillis(), TimeUnit.MILLISECONDS)
+        List<Link> all = List.copyOf(links.values());
+        Duration step = Collections.min(List.of(HANDOVER_STEP, ALL_HANDOVERS.dividedBy(Math.max(1, all.size()))));
+        CompletableFuture<?>[] stopped = new CompletableFuture<?>[all.size()];
+        for (int i = 0; i < stopped.length; i++) {
+            Duration turn = step.multipliedBy(i);
+            stopped[i] = all.get(i).stopAfterPrecommit(turn, turn.plus(FAST_BLOCK));
+        }
+        CompletableFuture.allOf(stopped)
+                .completeOnTimeout(
+                        null, step.multipliedBy(all.size()).plus(FAST_BLOCK).toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 

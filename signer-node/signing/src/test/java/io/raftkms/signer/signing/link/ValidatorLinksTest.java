@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -147,6 +148,34 @@ class ValidatorLinksTest {
         assertSigned(node.signVote(Requests.prevote(1)));
         assertThat(near.status().get(0).state()).isEqualTo(LinkState.ADMITTED);
         assertThat(far.status().get(0).requests()).isZero();
+    }
+
+    @Test
+    void handsLinksOverOneAfterTheOther() throws Exception {
+        SimulatedValidator[] nodes = new SimulatedValidator[6];
+        for (int i = 0; i < nodes.length; i++) {
+            nodes[i] = fixture.node(LinkFixture.tcp("node-" + i));
+        }
+        ValidatorLinks old = fixture.member(LinkMode.ALL, nodes);
+        for (SimulatedValidator node : nodes) {
+            node.start();
+        }
+        fixture.member(LinkMode.ALL, nodes);
+
+        // The first node stays idle, and the others vote all the time.
+        Instant began = Instant.now();
+        CompletableFuture<Void> handover = CompletableFuture.runAsync(old::stopBetweenHeights);
+        while (old.status().stream().skip(1).anyMatch(link -> link.state() != LinkState.CLOSED)) {
+            for (int i = 1; i < nodes.length; i++) {
+                assertSigned(nodes[i].signVote(Requests.precommit(1, ByteString.EMPTY)));
+            }
+        }
+        handover.get();
+
+        for (int i = 0; i < nodes.length; i++) {
+            assertThat(old.status().get(i).since()).isAfterOrEqualTo(began.plusMillis(100L * i));
+        }
+        await().until(() -> old.status().get(0).state() == LinkState.CLOSED);
     }
 
     @Test
