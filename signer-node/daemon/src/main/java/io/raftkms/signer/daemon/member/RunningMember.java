@@ -162,6 +162,7 @@ public final class RunningMember implements AutoCloseable {
             try {
                 parts.cluster().member().prepareToStop();
                 parts.placement().transfer().beforeStop(parts.health().successors());
+                parts.links().relayed().stop().join();
             } finally {
                 open.close();
             }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
@@ -22,7 +23,10 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -38,6 +42,7 @@ import java.util.function.Predicate;
  * it may not ask for the chain                   refused by this member
  * this member does not have the key on the chain refused by this member; another member may have it
  * queries a rotation state                       the state, after checking the chain
+ * this member is shutting down                   none, at once
  * any other                                      the answer from {@link ClusterSignatureService}
  * </pre>
  */
@@ -50,6 +55,8 @@ public final class RelayedRequests {
     private final Predicate<KeyId> hasKey;
     private final List<LinkEvents> events;
     private final LongSupplier nanoTime;
+    private final Set<CompletableFuture<byte[]>> outstanding = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopping;
 
     /**
      * @param hasKey whether this member's configuration has a key on a chain
@@ -99,8 +106,16 @@ public final class RelayedRequests {
         LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()), Optional.of(copy));
         long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        CompletableFuture<Duration> relayWaited =
-                reply.handle((sent, canceled) -> Duration.ofNanos(nanoTime.getAsLong() - receivedNanos));
+        outstanding.add(reply);
+        CompletableFuture<Duration> relayWaited = reply.handle((sent, canceled) -> {
+            outstanding.remove(reply);
+            return Duration.ofNanos(nanoTime.getAsLong() - receivedNanos);
+        });
+        if (stopping) {
+            reply.complete(ForwardCodec.encode(
+                    new Unanswered(ReasonCode.MEMBERS_UNREACHABLE.because(": the member is shutting down"))));
+            return reply;
+        }
         signatures
                 .sign(link.validator(), connection, request.key().publicKey(), request.request(), receivedNanos)
                 // A request can be held for seconds, and the relay may have been revoked meanwhile.
@@ -119,6 +134,19 @@ public final class RelayedRequests {
                     }
                 });
         return reply;
+    }
+
+    /**
+     * Sends the relays to other members from now on. The peer port closes last, and until then a request would wait for
+     * parts that no longer run.
+     *
+     * @return completes when no relay waits for this member, or at the drain limit
+     */
+    public CompletableFuture<Void> stop() {
+        stopping = true;
+        return CompletableFuture.allOf(outstanding.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(canceled -> null)
+                .completeOnTimeout(null, FailoverBudget.DRAIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Whether a relay that has waited this long still tries to get an answer. */

@@ -97,6 +97,29 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
     }
 
     @Test
+    void stoppingMemberFinishesItsRequestsAndTurnsNewOnesAwayAtOnce() throws Exception {
+        CompletableFuture<byte[]> outstanding = ask("node", CHAIN, KEY);
+        CompletableFuture<Void> stopped = requests.stop();
+        CompletableFuture<byte[]> later = ask("node", CHAIN, KEY);
+
+        assertThat(later).isDone();
+        assertThat(ForwardCodec.decodeResult(later.get())).isInstanceOf(SignatureResult.Unanswered.class);
+        assertThat(stopped).isNotDone();
+        decision.complete(SIGNED);
+        assertThat(ForwardCodec.decodeResult(outstanding.get())).isEqualTo(SIGNED);
+        assertThat(stopped).isCompleted();
+    }
+
+    @Test
+    void stoppingMemberDoesNotWaitForARequestThatTheRelayHasCanceled() {
+        CompletableFuture<byte[]> outstanding = ask("node", CHAIN, KEY);
+        CompletableFuture<Void> stopped = requests.stop();
+        outstanding.cancel(false);
+
+        assertThat(stopped).isCompleted();
+    }
+
+    @Test
     void saysWhichCopyOfTheRelayAsked() {
         ask("node", CHAIN, KEY);
         decision.complete(SIGNED);
