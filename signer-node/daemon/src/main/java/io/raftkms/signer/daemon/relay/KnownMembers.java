@@ -82,8 +82,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     static final Duration SETTLE = Duration.ofSeconds(5);
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
-    /** The first questions of a process also wait until it has loaded gRPC and TLS. */
-    private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
+    /** For a busy member, and for the first questions of a process, which wait until it has loaded gRPC and TLS. */
+    private static final Duration SLOW_ANSWER = Duration.ofSeconds(5);
     /** As for the links of members: half the round trip, and at least this much less. */
     private static final Duration NEARER_BY = Duration.ofMillis(5);
     /**
@@ -290,8 +290,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private void ask(Contact contact) {
         byte[] own = AdminJson.bytes(report.get());
         long askedNanos = nanoTime.getAsLong();
+        contact.replied = false;
         contact.channel
-                .status(own, firstOutcome.isDone() ? ANSWER : FIRST_ANSWER)
+                .status(own, firstOutcome.isDone() && !contact.busy ? ANSWER : SLOW_ANSWER)
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
                 .whenComplete((answer, failure) -> DaemonThreads.runHere(
                         () -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos)));
@@ -311,6 +312,13 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private synchronized void answered(
             Contact contact, Map.Entry<MemberId, ToRelay> answer, Throwable failure, long tookNanos) {
         if (closed || contacts.get(contact.address) != contact) {
+            return;
+        }
+        // To give up on a busy leader would send all requests through a follower, which only adds work.
+        boolean late = failure != null && tookNanos >= ANSWER.toNanos();
+        contact.busy = late && contact.replied && contact.answers() && !contact.busy;
+        if (contact.busy) {
+            askAfter(contact, SHORT_PAUSE);
             return;
         }
         ToRelay said = failure == null ? answer.getValue() : null;
@@ -699,6 +707,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         private boolean overtaken;
         private boolean asksRpc;
         private Future<?> next;
+        /** Whether it has replied to a signing request since the latest question began. */
+        private volatile boolean replied;
+        /** Whether it has one more question to answer before it counts as unreachable. */
+        private volatile boolean busy;
 
         Contact(SocketAddressText address, RelayChannel channel, MemberTrouble trouble) {
             this.address = address;
@@ -713,7 +725,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
         @Override
         public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
-            return channel.sign(request, deadline);
+            CompletableFuture<byte[]> call = channel.sign(request, deadline);
+            CompletableFuture<Void> unused = call.thenRun(() -> replied = true);
+            return call;
         }
 
         boolean leads() {

@@ -173,6 +173,33 @@ class KnownMembersTest {
     }
 
     @Test
+    void givesABusyLeaderOneMoreQuestionWhileItRepliesToRequests() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 7, THREE, KEY));
+        answer("b", 1, said(false, 7, THREE, KEY));
+
+        timeOut("a", true);
+        assertThat(order()).startsWith("a");
+        assertThat(probes).isEmpty();
+        timeOut("a", true);
+        assertThat(order()).startsWith("b");
+
+        answer("a", 1, said(true, 7, THREE, KEY));
+        assertThat(order()).startsWith("a");
+        timeOut("a", false);
+        assertThat(order()).startsWith("b");
+    }
+
+    private void timeOut(String member, boolean signsMeanwhile) {
+        timer.tick();
+        if (signsMeanwhile) {
+            assertThat(order()).contains(member);
+        }
+        now.addAndGet(TimeUnit.SECONDS.toNanos(5));
+        channels.get(member).asked.completeExceptionally(new IOException("no answer in time"));
+    }
+
+    @Test
     void followsAReplacementWithoutAWarningAboutTheMemberInItsFile() throws IOException {
         List<String> next = List.of("a:1", "b:1", "d:1");
         start("", "a:1", "b:1", "c:1");
