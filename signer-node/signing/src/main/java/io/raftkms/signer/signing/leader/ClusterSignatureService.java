@@ -59,6 +59,7 @@ public final class ClusterSignatureService implements SignatureService {
     private final AtomicBoolean patientCheckScheduled = new AtomicBoolean();
     private final ReceivedSignatures received = new ReceivedSignatures();
     private final RequestBudget budget = new RequestBudget();
+    private final RetryBudget retries = new RetryBudget(Duration.ofMillis(CHECK_MILLIS));
 
     /**
      * How long a request is held while there is no answer.
@@ -144,6 +145,7 @@ public final class ClusterSignatureService implements SignatureService {
         private Optional<MemberId> askedLeader = Optional.empty();
         private long askedTerm = -1;
         private long askedNanos;
+        private Optional<RetryBudget.Failure> lastFailure = Optional.empty();
         private Reason lastReason = ReasonCode.NOT_COMMITTED.because("the leader has not answered");
 
         HeldRequest(LeaderRequest request, long receivedNanos) {
@@ -184,7 +186,8 @@ public final class ClusterSignatureService implements SignatureService {
             long now = limits.nanoTime().getAsLong();
             boolean wait = inFlight
                     || now - askedNanos < RequestBudget.resendPause(request).toNanos();
-            if (wait && leadership.leader().equals(askedLeader) && leadership.term() == askedTerm) {
+            boolean sameLeader = leadership.leader().equals(askedLeader) && leadership.term() == askedTerm;
+            if (sameLeader && (wait || !retries.take(lastFailure.orElseThrow(), now))) {
                 return Optional.empty();
             }
             boolean here = leadership.role() == RaftRole.LEADER;
@@ -220,6 +223,7 @@ public final class ClusterSignatureService implements SignatureService {
                 } else if (outcome instanceof Unanswered notNow) {
                     unanswered(number, notNow.reason());
                 } else {
+                    retries.answered();
                     result.complete(outcome);
                 }
             });
@@ -233,6 +237,7 @@ public final class ClusterSignatureService implements SignatureService {
                     return;
                 }
                 inFlight = false;
+                lastFailure = Optional.of(retries.failed(limits.nanoTime().getAsLong()));
             }
             checkLater();
         }

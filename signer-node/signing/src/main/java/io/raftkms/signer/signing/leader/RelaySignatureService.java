@@ -21,10 +21,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -32,6 +34,8 @@ import java.util.function.Supplier;
  * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
  * late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader that
  * answers. That is safe, because the ledger decides only once for each position, however often it is asked.
+ * {@link CopyBudget} limits these copies while the cluster is only slow, and {@link RetryBudget} limits the retries
+ * while it signs nothing.
  *
  * <table>
  *   <caption>Events that end a request</caption>
@@ -69,7 +73,11 @@ public final class RelaySignatureService implements SignatureService {
     private final Supplier<String> instance;
     private final ReceivedSignatures received = new ReceivedSignatures();
     private final RequestBudget budget = new RequestBudget();
+    private final CopyBudget copies = new CopyBudget();
+    private final Map<RelayTarget, RetryBudget> retries = new WeakHashMap<>();
     private final Deque<Long> latestNanos = new ArrayDeque<>();
+    /** Each report makes the relay query all members, so requests that have waited together make only one. */
+    private final AtomicLong overtakenReports = new AtomicLong();
 
     /**
      * @param timer not shut down here
@@ -131,6 +139,10 @@ public final class RelaySignatureService implements SignatureService {
         return Duration.ofNanos(Math.max(EARLIEST.toNanos(), Math.min(LATEST.toNanos(), LATE_FACTOR * median)));
     }
 
+    private synchronized RetryBudget retriesTo(RelayTarget member) {
+        return retries.computeIfAbsent(member, added -> new RetryBudget(AGAIN));
+    }
+
     private synchronized void measured(long nanos) {
         latestNanos.addLast(nanos);
         if (latestNanos.size() > MEASURED) {
@@ -147,11 +159,12 @@ public final class RelaySignatureService implements SignatureService {
         private final Duration extra;
 
         private final Duration patience;
+        private final long reportsBefore = overtakenReports.get();
         private final CompletableFuture<SignatureResult> result = new CompletableFuture<>();
         private final Map<RelayTarget, CompletableFuture<byte[]>> calls = new HashMap<>();
         private final Map<RelayTarget, Refused> refusals = new LinkedHashMap<>();
-        /** The time of the last failed call to each member. */
-        private final Map<RelayTarget, Long> failedNanos = new HashMap<>();
+        /** The last failed call to each member. */
+        private final Map<RelayTarget, RetryBudget.Failure> failures = new HashMap<>();
 
         private RelayTarget first;
         private boolean several;
@@ -184,17 +197,30 @@ public final class RelaySignatureService implements SignatureService {
                 end(refusals.values().iterator().next());
                 return;
             }
-            Optional<RelayTarget> member = all.stream()
-                    .filter(one -> !calls.containsKey(one) && !refusals.containsKey(one))
-                    .filter(one -> !failedNanos.containsKey(one)
-                            || now - failedNanos.get(one) >= AGAIN.plus(extra).toNanos())
-                    // Prefer a member that has not been called yet to a member that has failed.
-                    .min(Comparator.comparing(failedNanos::containsKey));
-            if (member.isPresent()) {
-                ask(member.get(), left, now);
+            Optional<RelayTarget> member = choose(all, now);
+            Duration pause = member.isPresent() ? copies.take(calls.keySet(), patience, now) : AGAIN;
+            if (pause.isZero()) {
+                ask(member.orElseThrow(), left, now);
             } else {
-                askNextAfter(Collections.min(List.of(AGAIN, left)));
+                askNextAfter(Collections.min(List.of(pause, left)));
             }
+        }
+
+        /** Prefers a member that has not been called yet to a member that has failed. */
+        private Optional<RelayTarget> choose(List<RelayTarget> all, long now) {
+            List<RelayTarget> idle = all.stream()
+                    .filter(member -> !calls.containsKey(member) && !refusals.containsKey(member))
+                    .sorted(Comparator.comparing(failures::containsKey))
+                    .toList();
+            for (RelayTarget member : idle) {
+                RetryBudget.Failure last = failures.get(member);
+                if (last == null
+                        || (now - last.nanos() >= AGAIN.plus(extra).toNanos()
+                                && retriesTo(member).take(last, now))) {
+                    return Optional.of(member);
+                }
+            }
+            return Optional.empty();
         }
 
         private void askNextAfter(Duration pause) {
@@ -233,10 +259,12 @@ public final class RelaySignatureService implements SignatureService {
             calls.remove(member);
             if (answer instanceof Signed) {
                 end(answer);
+                retriesTo(member).answered();
+                copies.signed(member, nanoTime.getAsLong());
                 if (extra.isZero()) {
                     measured(nanoTime.getAsLong() - askedNanos);
                 }
-                if (member != first) {
+                if (member != first && overtakenReports.compareAndSet(reportsBefore, reportsBefore + 1)) {
                     members.overtaken(first);
                 }
                 return;
@@ -247,7 +275,7 @@ public final class RelaySignatureService implements SignatureService {
                         || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
                     lastReason = unanswered.reason();
                 }
-                failedNanos.put(member, nanoTime.getAsLong());
+                failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
             } else if (answer instanceof Refused refused && !refused.byLedger()) {
                 lastReason = refused.reason();
                 refusals.put(member, refused);

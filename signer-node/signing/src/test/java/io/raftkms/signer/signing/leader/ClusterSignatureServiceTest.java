@@ -130,6 +130,45 @@ class ClusterSignatureServiceTest {
     }
 
     @Test
+    void fewRequestsRetryUntilOneHasAnAnswer() {
+        failEightyCalls();
+        member.pass(TICK);
+        assertThat(member.cluster.calls).hasSize(80 + RetryBudget.PER_INTERVAL);
+
+        reply(member, leader.replyTo(member.cluster.lastCall()));
+        member.pass(TICK);
+        assertThat(member.cluster.calls).hasSize(160);
+    }
+
+    @Test
+    void allRequestsGoToANewLeaderAtOnce() {
+        failEightyCalls();
+        member.cluster.lead(2);
+        member.pass(Duration.ZERO);
+
+        assertThat(member.cluster.submitted).hasSize(80);
+    }
+
+    @Test
+    void everyRequestRetriesWithinItsHoldTime() {
+        failEightyCalls();
+        member.pass(RetryBudget.LONGEST_WAIT);
+
+        assertThat(member.cluster.calls).hasSize(160);
+    }
+
+    private void failEightyCalls() {
+        member.cluster.follow(FakeMember.B, 1);
+        for (int i = 0; i < 80; i++) {
+            assertThat(member.ask(VOTE)).isNotDone();
+            reply(
+                    member,
+                    ForwardCodec.encode(
+                            new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("stepping down"))));
+        }
+    }
+
+    @Test
     void unknownOutcomeIsSubmittedAgainWithTheSameBytes() {
         member.cluster.lead(1);
         CompletableFuture<SignatureResult> result = member.ask(VOTE);

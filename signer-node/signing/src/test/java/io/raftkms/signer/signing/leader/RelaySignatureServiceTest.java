@@ -6,6 +6,8 @@ import static io.raftkms.signer.signing.leader.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.FailoverBudget;
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,84 @@ class RelaySignatureServiceTest {
         assertThat(leader.calls.get(0)).isCancelled();
         assertThat(overtaken).containsExactly(leader);
         assertThat(askedAnother).hasValue(1);
+    }
+
+    @Test
+    void copiesFewRequestsWhileTheLeaderIsOnlySlow() {
+        exhaustCopies();
+        assertThat(copies()).isEqualTo(CopyBudget.MOST_COPIES);
+
+        for (int i = 0; i < 2 * CopyBudget.SIGNATURES_PER_COPY; i++) {
+            now.addAndGet(Duration.ofMillis(50).toNanos());
+            signOnLeader();
+            timer.tick();
+        }
+        assertThat(copies()).isEqualTo(CopyBudget.MOST_COPIES + 2);
+    }
+
+    @Test
+    void passesAFrozenLeaderWithAllRequestsBeforeAnElectionCanEnd() {
+        List<CompletableFuture<SignatureResult>> results = exhaustCopies();
+        now.addAndGet(Timeouts.LAN.min().toNanos());
+        timer.tick();
+        second.answerAll(signed(5));
+
+        assertThat(results).allMatch(result -> signed(5).equals(result.getNow(null)));
+    }
+
+    @Test
+    void passesADeadLeaderWithAllRequestsAtOnce() {
+        List<CompletableFuture<SignatureResult>> results = exhaustCopies();
+        leader.calls.forEach(call -> call.completeExceptionally(new IOException("connection reset")));
+        second.answerAll(signed(5));
+
+        assertThat(results).allMatch(result -> signed(5).equals(result.getNow(null)));
+    }
+
+    @Test
+    void reportsAnOvertakenMemberOnceForAllRequestsThatWaitedTogether() {
+        for (int failovers = 1; failovers <= 2; failovers++) {
+            assertThat(List.of(ask(), ask(), ask())).noneMatch(CompletableFuture::isDone);
+            timer.tick();
+            second.answerAll(signed(5));
+
+            assertThat(overtaken).hasSize(failovers).containsOnly(leader);
+        }
+    }
+
+    @Test
+    void fewRequestsRetryWithoutALeaderAndAllFollowTheFirstSignature() {
+        List<CompletableFuture<SignatureResult>> results =
+                Stream.generate(this::ask).limit(80).toList();
+        List<AskedMember> all = List.of(leader, second, third);
+        all.forEach(member -> member.answerAll(new Unanswered(ReasonCode.NO_LEADER.because("is heard"))));
+        now.addAndGet(FailoverBudget.RELAY_RETRY.toNanos());
+        timer.tick();
+        assertThat(all).allSatisfy(member -> assertThat(member.calls).hasSize(80 + RetryBudget.PER_INTERVAL));
+
+        all.forEach(member -> member.answerAll(signed(5)));
+        timer.tick();
+        leader.answerAll(signed(5));
+        assertThat(results).allMatch(result -> signed(5).equals(result.getNow(null)));
+    }
+
+    /** Returns eighty requests that are late on a leader that has just signed. */
+    private List<CompletableFuture<SignatureResult>> exhaustCopies() {
+        signOnLeader();
+        List<CompletableFuture<SignatureResult>> results =
+                Stream.generate(this::ask).limit(80).toList();
+        timer.tick();
+        return results;
+    }
+
+    private void signOnLeader() {
+        CompletableFuture<SignatureResult> result = ask();
+        leader.answer(signed(5));
+        assertThat(result).isDone();
+    }
+
+    private int copies() {
+        return second.calls.size() + third.calls.size();
     }
 
     @Test
@@ -242,6 +323,10 @@ class RelaySignatureServiceTest {
             request = bytes;
             calls.add(new CompletableFuture<>());
             return calls.get(calls.size() - 1);
+        }
+
+        void answerAll(SignatureResult result) {
+            calls.forEach(call -> call.complete(ForwardCodec.encode(result)));
         }
 
         void answer(SignatureResult result) {
