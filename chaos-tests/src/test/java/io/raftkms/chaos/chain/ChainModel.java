@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * A chain with our validator and three others. It is deterministic, has no thread or socket, and is not thread-safe. A
+ * A chain with our validator and three others, or none if we have all the power. It is deterministic, has no thread or socket, and is not thread-safe. A
  * driver moves the clock, calls {@link #advance}, takes each node's {@link #next} request, and gives the {@link #answer}.
  *
  * <table>
@@ -32,8 +32,10 @@ import java.util.function.Function;
  *
  * <p>Each of our nodes has its own {@link View}. A node without peers stays at its height, and the chain does not wait for
  * it. A signature that it receives is in the book at once, but reaches the network only when the node has peers again.
+ * A node forgets votes with its {@link Disk}, and gossip can take time to bring them back.
  */
 public final class ChainModel {
+    static final int OTHERS = 3;
     static final int JAIL_WINDOW = 100;
     static final int MISSES_UNTIL_JAIL = 60;
 
@@ -47,6 +49,9 @@ public final class ChainModel {
     private final List<NodeModel> nodes = new ArrayList<>();
     private final List<Round> rounds = new ArrayList<>();
     private final Deque<Long> recentMisses = new ArrayDeque<>();
+    /** Our signatures that the last of the other validators received before it stopped. */
+    private final List<SignedMessage> atStoppedPeer = new ArrayList<>();
+
     private BlockStore blocks;
     private Duration age;
     private Instant lastDecided;
@@ -109,6 +114,54 @@ public final class ChainModel {
     /** As soon as the node runs, it catches up and gossips the signatures that it holds. */
     public void regainPeers(int node) {
         nodes.get(node).setPeers(true);
+    }
+
+    /** A node that is up hears the other validators at once, and exchanges our own votes with them only after this time. */
+    public void regainPeers(int node, Duration gossip) {
+        nodes.get(node).beginGossip(now().plus(gossip));
+    }
+
+    /** Delivers the votes that are due within this time, and takes no step of the chain. */
+    public void gossipFor(Duration time) {
+        nodes.forEach(node -> node.deliverGossip(now().plus(time)));
+    }
+
+    /** Makes the copy for {@link Disk#RESTORED}. */
+    public void copyDisk(int node) {
+        nodes.get(node).copyDisk();
+    }
+
+    /** Stops a node, and replaces its data. */
+    public void replaceDisk(int node, Disk disk) {
+        stopNode(node);
+        nodes.get(node).replaceDisk(disk);
+    }
+
+    /** The signatures that a node holds reach one peer, which stops before it passes them on. */
+    public void stopPeerOf(int node) {
+        atStoppedPeer.addAll(nodes.get(node).held());
+    }
+
+    /** The stopped peer returns, and gossips our signatures. */
+    public void startPeer() {
+        atStoppedPeer.forEach(this::gossip);
+        atStoppedPeer.clear();
+    }
+
+    public boolean stoppedPeerHas(Position at) {
+        return atStoppedPeer.stream().anyMatch(signed -> signed.message().at().equals(at));
+    }
+
+    /** Whether a node has prevotes of the open height from more of the other validators than run during a halt. */
+    public boolean hasHeardOthers(int node) {
+        View known = nodes.get(node).view();
+        return known.round().height == openHeight()
+                && known.hasVoteOf(2, known.rounds().get(0), Position.PREVOTE);
+    }
+
+    /** Whether our validator proposes in the present round. False until the round has begun. */
+    public boolean wePropose() {
+        return round().wePropose;
     }
 
     /** Says whether a node gets every block too late, so that it votes only for nil. */
@@ -201,7 +254,7 @@ public final class ChainModel {
     private boolean receive(NodeModel node, Request.Sign request, Answer.Signed answer) {
         Message message = request.message().withTime(answer.time());
         SignedMessage signed = new SignedMessage(message, request.publicKey(), answer.signature());
-        if (!signed.verifies()) {
+        if (!book.verifies(signed)) {
             return false;
         }
         book.add(answer.signer(), life, signed);
@@ -233,6 +286,7 @@ public final class ChainModel {
 
     /** Takes every step that is due. It makes at most one block, however far the clock has moved. */
     public void advance() {
+        gossipFor(Duration.ZERO);
         if (started) {
             nodes.forEach(node -> node.advanceAlone(now(), timeout()));
         }
@@ -390,6 +444,7 @@ public final class ChainModel {
     public void reset() {
         stopNodes();
         life++;
+        atStoppedPeer.clear();
         started = true;
         halted = false;
         jailed = false;
@@ -477,7 +532,14 @@ public final class ChainModel {
 
     /** What the network knows. */
     View view() {
-        return new View(blocks, rounds, activeKey, halted ? Optional.of(round().step) : Optional.empty());
+        int running = atStoppedPeer.isEmpty() ? OTHERS : OTHERS - 1;
+        return new View(blocks, rounds, activeKey, new View.Heard(round().step, halted ? 1 : running));
+    }
+
+    /** What a node keeps if it stops or loses its peers now. In a young round, most votes are still on their way. */
+    View viewAtCutOff() {
+        boolean settled = lacksOurVote() && now().isAfter(round().begins.plus(settings.blockTime()));
+        return settled ? view().frozen() : view().frozen(1);
     }
 
     int numberOf(NodeModel node) {

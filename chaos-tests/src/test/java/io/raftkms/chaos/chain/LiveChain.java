@@ -38,7 +38,7 @@ public final class LiveChain implements AutoCloseable {
     /**
      * The layout of a chain.
      *
-     * @param powerPercent our validator's part of the voting power, from 1 to 50
+     * @param powerPercent our validator's part of the voting power, from 1 to 50, or 100 for a sole validator
      * @param nodes the number of our nodes
      * @param age the chain's clock starts this far in the past
      */
@@ -47,12 +47,16 @@ public final class LiveChain implements AutoCloseable {
         public Settings {
             if (blockTime.toMillis() < 1
                     || powerPercent < 1
-                    || powerPercent > 50
+                    || (powerPercent > 50 && powerPercent != 100)
                     || initialHeight < 1
                     || nodes < 1
                     || age.isNegative()) {
                 throw new IllegalArgumentException("a setting of chain " + id + " is out of range");
             }
+        }
+
+        boolean isSoleValidator() {
+            return powerPercent == 100;
         }
 
         /** Whether no round ends without our validator, while it is in the set. */

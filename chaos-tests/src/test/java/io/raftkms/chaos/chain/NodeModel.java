@@ -44,6 +44,8 @@ final class NodeModel {
         RUNNING
     }
 
+    private record Copy(View view, Map<Position, Block> wal, List<SignedMessage> held) {}
+
     private final ChainModel chain;
     private final Random random;
     private final boolean sometimesLate;
@@ -53,6 +55,12 @@ final class NodeModel {
     /** Present unless the node is up and has peers. */
     private Optional<View> frozen;
 
+    private View genesis;
+    private Copy copy;
+    /** When the last message of new peers arrives. Until then the node counts as one without peers. */
+    private Optional<Instant> gossipEnds = Optional.empty();
+
+    private boolean needsSnapshot;
     private boolean peers = true;
     private boolean alwaysLate;
     private State state = State.STOPPED;
@@ -73,7 +81,7 @@ final class NodeModel {
         this.chain = chain;
         this.random = random;
         this.sometimesLate = sometimesLate;
-        frozen = Optional.of(chain.view().frozen());
+        wipe();
     }
 
     void start(boolean loseWal) {
@@ -82,24 +90,42 @@ final class NodeModel {
         lastAsked = NOWHERE;
         forgotUpTo = loseWal ? (peers ? chain.view() : view()).round().position(Position.PRECOMMIT) : NOWHERE;
         if (loseWal) {
-            forgetWal();
+            replaceDisk(Disk.WITHOUT_WAL);
         }
     }
 
-    private void forgetWal() {
+    void copyDisk() {
+        copy = new Copy(view().frozen(), Map.copyOf(wal), List.copyOf(held));
+    }
+
+    void replaceDisk(Disk disk) {
+        switch (disk) {
+            case INTACT -> {}
+            case WITHOUT_WAL -> load(new Copy(view().withoutWal(), Map.of(), List.of()));
+            case RESTORED -> load(copy);
+            case STATE_SYNC -> {
+                load(new Copy(genesis, Map.of(), List.of()));
+                needsSnapshot = true;
+            }
+        }
+    }
+
+    private void load(Copy from) {
+        frozen = Optional.of(from.view().frozen());
         wal.clear();
-        for (SignedMessage signed : held) {
-            Position at = signed.message().at();
-            view().roundOf(at).ifPresent(round -> round.ours.remove(at.step(), signed));
-        }
+        wal.putAll(from.wal());
         held.clear();
+        held.addAll(from.held());
     }
 
-    /** Gives a stopped node the genesis of a chain that starts again. */
+    /** Gives a stopped node the genesis of its chain. */
     void wipe() {
-        forgetWal();
+        genesis = chain.view().frozen();
+        copy = new Copy(genesis, Map.of(), List.of());
+        load(copy);
         peers = true;
-        frozen = Optional.of(chain.view().frozen());
+        needsSnapshot = false;
+        gossipEnds = Optional.empty();
     }
 
     View view() {
@@ -107,16 +133,45 @@ final class NodeModel {
     }
 
     private void freeze() {
-        frozen = frozen.or(() -> Optional.of(chain.view().frozen()));
+        frozen = frozen.or(() -> Optional.of(chain.viewAtCutOff()));
     }
 
     void setPeers(boolean present) {
         peers = present;
+        gossipEnds = Optional.empty();
         if (!present) {
             freeze();
         } else if (isUp()) {
             join();
         }
+    }
+
+    /** The worst order: the blocks and the other validators' votes arrive at once, and our own old votes last. */
+    void beginGossip(Instant ends) {
+        View known = view();
+        View heard = chain.view().frozen();
+        for (Round round : heard.rounds()) {
+            round.ours.clear();
+            known.rounds().stream()
+                    .filter(old -> old.height == round.height && old.number == round.number)
+                    .forEach(old -> round.ours.putAll(old.ours));
+        }
+        frozen = Optional.of(heard);
+        peers = false;
+        gossipEnds = Optional.of(ends);
+        if (isSyncing()) {
+            beginConsensus();
+        }
+    }
+
+    void deliverGossip(Instant now) {
+        if (gossipEnds.filter(end -> !now.isBefore(end)).isPresent()) {
+            setPeers(true);
+        }
+    }
+
+    List<SignedMessage> held() {
+        return List.copyOf(held);
     }
 
     private void join() {
@@ -131,6 +186,7 @@ final class NodeModel {
     /** Block sync has asked for nothing. */
     private void beginConsensus() {
         state = State.RUNNING;
+        needsSnapshot = false;
         height = view().round().height;
         needsKey = false;
     }
@@ -229,7 +285,7 @@ final class NodeModel {
         }
         if (peers) {
             join();
-        } else if (chain.settings().isNeeded() && isOurs(view().activeKey())) {
+        } else if (!needsSnapshot && chain.settings().isNeeded() && isOurs(view().activeKey())) {
             // CometBFT leaves block sync if its own validator blocks the chain.
             beginConsensus();
         } else {

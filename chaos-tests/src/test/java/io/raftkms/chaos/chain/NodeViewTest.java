@@ -7,8 +7,11 @@ import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeViewTest {
     private static final Position HELD = new Position(6, 0, Position.PREVOTE);
@@ -112,6 +115,31 @@ class NodeViewTest {
         model.regainPeers(0);
         chain.runSeconds(10);
         assertThat(model.heldBy(0)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WITHOUT_WAL, 5, true", "RESTORED, 0, true", "STATE_SYNC, 0, false"})
+    void rebuiltNodeShowsNoVoteUntilGossipBringsItBack(Disk disk, long height, boolean inConsensus) throws IOException {
+        signFiveBlocks(40, 1);
+        model.halt();
+        chain.runSeconds(5);
+        model.losePeers(0);
+        model.replaceDisk(0, disk);
+        chain.restart(request -> new Answer.PublicKey(chain.key.publicKey()), false);
+        chain.runSeconds(5);
+        assertThat(model.height(0)).isEqualTo(height);
+        assertThat(model.isInConsensus(0)).isEqualTo(inConsensus);
+        assertThat(prevotes()).startsWith("BA{4:____}");
+
+        model.regainPeers(0, Duration.ofSeconds(2));
+        chain.runSeconds(1);
+        assertThat(prevotes()).startsWith("BA{4:_x__}");
+        chain.runSeconds(1);
+        assertThat(prevotes()).startsWith("BA{4:xx__}");
+    }
+
+    private String prevotes() throws IOException {
+        return chain.rpc(0, "/consensus_state").findValue("prevotes_bit_array").asText();
     }
 
     @Test

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 public final class RpcAnswers {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern HEIGHT = Pattern.compile("(?:^|&)height=(-?[0-9]{1,18})");
-    private static final int OTHERS = 3;
+    private static final int OTHERS = ChainModel.OTHERS;
     private static final int ADDRESS_BYTES = 20;
     private static final int FLAG_ABSENT = 1;
     private static final int FLAG_COMMIT = 2;
@@ -93,7 +93,11 @@ public final class RpcAnswers {
         return switch (uri.getPath()) {
             case "/status" -> result(status());
             case "/commit" -> atHeight(uri, newest(), this::commit);
-            case "/validators" -> atHeight(uri, view().round().height, this::validators);
+            // A node takes the open height from its block store, which is wrong before a first block above height 1.
+            case "/validators" ->
+                newest() == 0 && view().round().height > 1
+                        ? error("could not find validator set for height #1")
+                        : atHeight(uri, view().round().height, this::validators);
             case "/consensus_state" -> result(consensusState());
             default -> new Response(404, "404 page not found");
         };
@@ -231,10 +235,20 @@ public final class RpcAnswers {
         ArrayNode rounds = state.putArray("height_vote_set");
         for (Round round : known) {
             ObjectNode votes = rounds.addObject().put("round", round.number);
-            putVotes(votes.putArray("prevotes"), set, round, Position.PREVOTE);
-            putVotes(votes.putArray("precommits"), set, round, Position.PRECOMMIT);
+            putVotes(votes, "prevotes", set, round, Position.PREVOTE);
+            putVotes(votes, "precommits", set, round, Position.PRECOMMIT);
         }
-        int number = open.wePropose && view().activeKey().isPresent() ? 0 : 1;
+        if (open.step != Round.WAITING) {
+            // A node that enters a round also makes room for the votes of the next round.
+            Round next = new Round(open.height, open.number + 1, open.begins);
+            ObjectNode votes = rounds.addObject().put("round", next.number);
+            putVotes(votes, "prevotes", set, next, Position.PREVOTE);
+            putVotes(votes, "precommits", set, next, Position.PRECOMMIT);
+        }
+        int number = (open.wePropose || chain.settings().isSoleValidator())
+                        && view().activeKey().isPresent()
+                ? 0
+                : 1;
         Validator proposer = set.stream()
                 .filter(validator -> validator.number() == number)
                 .findFirst()
@@ -252,7 +266,10 @@ public final class RpcAnswers {
         };
     }
 
-    private void putVotes(ArrayNode texts, List<Validator> set, Round round, int step) {
+    private void putVotes(ObjectNode votes, String name, List<Validator> set, Round round, int step) {
+        ArrayNode texts = votes.putArray(name);
+        StringBuilder bits = new StringBuilder();
+        long voted = 0;
         for (Validator validator : set) {
             Optional<SignedMessage> vote = Optional.empty();
             if (validator.isOurs()) {
@@ -263,7 +280,14 @@ public final class RpcAnswers {
             }
             texts.add(vote.map(signed -> voteText(set.indexOf(validator), validator, signed))
                     .orElse(NO_VOTE));
+            bits.append(vote.isPresent() ? 'x' : '_');
+            voted += vote.isPresent() ? validator.power() : 0;
         }
+        long total = set.stream().mapToLong(Validator::power).sum();
+        votes.put(
+                name + "_bit_array",
+                String.format(
+                        Locale.ROOT, "BA{%d:%s} %d/%d = %.2f", set.size(), bits, voted, total, (double) voted / total));
     }
 
     /** CometBFT's {@code Vote.String()}. */
@@ -291,7 +315,7 @@ public final class RpcAnswers {
     private List<Validator> set(Optional<String> ourKey) {
         List<Validator> set = new ArrayList<>();
         ourKey.ifPresent(key -> set.add(new Validator(0, key, ourPower())));
-        for (int number = 1; number <= OTHERS; number++) {
+        for (int number = 1; number <= OTHERS && !chain.settings().isSoleValidator(); number++) {
             set.add(new Validator(
                     number,
                     BlockStore.hash(chain.settings().id() + " " + number),

@@ -67,6 +67,8 @@ class RpcAnswersTest {
         assertThat(state.at("/height_vote_set/0/prevotes/0").asText())
                 .startsWith("Vote{0:" + address.substring(0, 12) + " 11/00/");
         assertThat(state.at("/height_vote_set/0/prevotes/2").asText()).isEqualTo("nil-Vote");
+        assertThat(state.findValuesAsText("prevotes_bit_array"))
+                .containsExactly("BA{4:xx__} 180/300 = 0.60", "BA{4:____} 0/300 = 0.00");
     }
 
     @Test

@@ -52,7 +52,25 @@ public final class SignatureBook {
     private final Map<Place, List<Entry>> entries = new HashMap<>();
     private final Set<Conflict> conflicts = new LinkedHashSet<>();
     private final Map<Life, Position> highest = new HashMap<>();
+    private final Memo<SignedMessage, Boolean> verified;
     private long count;
+
+    public SignatureBook() {
+        this(new Memo<>(SignedMessage::verifies));
+    }
+
+    private SignatureBook(Memo<SignedMessage, Boolean> verified) {
+        this.verified = verified;
+    }
+
+    /** An empty book that need not verify the same signatures again. */
+    public SignatureBook forNextHistory() {
+        return new SignatureBook(verified);
+    }
+
+    boolean verifies(SignedMessage signed) {
+        return verified.get(signed);
+    }
 
     /** Records a verified signature; {@code life} is the number of resets that its chain has had. */
     synchronized void add(String signer, int life, SignedMessage signed) {

@@ -12,9 +12,14 @@ import java.util.Optional;
  *
  * @param rounds of the open height, the present one last
  * @param activeKey our key in the set of the open height
- * @param cutOffAt the step of the present round at which the votes of the other validators stopped coming
+ * @param heard the votes of the other validators in the present round
  */
-record View(BlockStore blocks, List<Round> rounds, Optional<String> activeKey, Optional<Integer> cutOffAt) {
+record View(BlockStore blocks, List<Round> rounds, Optional<String> activeKey, Heard heard) {
+    /** Every vote before this step has arrived, and of this step the votes of the first {@code validators}. */
+    record Heard(int step, int validators) {
+        static final Heard NOTHING = new Heard(Round.WAITING, 0);
+    }
+
     Round round() {
         return rounds.get(rounds.size() - 1);
     }
@@ -32,7 +37,23 @@ record View(BlockStore blocks, List<Round> rounds, Optional<String> activeKey, O
 
     /** A copy that the network no longer changes. */
     View frozen() {
-        return new View(blocks.copy(), rounds.stream().map(Round::copy).toList(), activeKey, Optional.of(round().step));
+        return frozen(heard.validators());
+    }
+
+    /** The same, if only so many votes of the present step have arrived. */
+    View frozen(int validators) {
+        return new View(
+                blocks.copy(),
+                rounds.stream().map(Round::copy).toList(),
+                activeKey,
+                new Heard(heard.step(), validators));
+    }
+
+    /** The same blocks, and nothing of the open height. */
+    View withoutWal() {
+        Round first = new Round(round().height, 0, rounds.get(0).begins);
+        first.wePropose = rounds.get(0).wePropose;
+        return new View(blocks, List.of(first), activeKey, Heard.NOTHING);
     }
 
     /** A node without peers gets as far as its prevote, which is for nil unless it already has the proposal. */
@@ -47,10 +68,11 @@ record View(BlockStore blocks, List<Round> rounds, Optional<String> activeKey, O
         }
     }
 
-    /** Whether the vote of another validator has arrived. Of the step that was cut off, only that of validator 1 has. */
+    /** Whether the vote of another validator has arrived. They are numbered from 1. */
     boolean hasVoteOf(int validator, Round round, int step) {
-        return cutOffAt.filter(any -> round.number == round().number)
-                .map(last -> step < last || (step == last && validator == 1))
-                .orElse(step <= round.step);
+        if (round.number != round().number) {
+            return round.number < round().number;
+        }
+        return step < heard.step() || (step == heard.step() && validator <= heard.validators());
     }
 }

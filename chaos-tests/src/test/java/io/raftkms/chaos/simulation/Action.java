@@ -52,7 +52,11 @@ enum Action {
     HOLD_VOTE(3),
     LOSE_CLUSTER_WITH_OLDEST_BUNDLE(1),
     RECOVER_AFTER_OUTAGE(4),
-    INTERRUPT_TAKE_OVER(3);
+    INTERRUPT_TAKE_OVER(3),
+    COPY_DISK(1),
+    REBUILD_NODE(3),
+    REGAIN_PEERS_SLOWLY(2),
+    LOSE_STATE_FILE(1);
 
     private static final List<Action> PLAIN = weighted(EnumSet.range(WAIT, HEAL));
     private static final List<Action> MISHAPS = weighted(EnumSet.complementOf(EnumSet.range(WAIT, HEAL)));

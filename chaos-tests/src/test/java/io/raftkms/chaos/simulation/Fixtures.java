@@ -1,9 +1,12 @@
 package io.raftkms.chaos.simulation;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.chaos.chain.Answer;
 import io.raftkms.chaos.chain.FileSigner;
+import io.raftkms.chaos.chain.Memo;
 import io.raftkms.chaos.chain.Message;
 import io.raftkms.chaos.chain.Request;
+import io.raftkms.chaos.chain.SignatureBook;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.rule.KeyId;
@@ -12,6 +15,7 @@ import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.origin.HomeOrigin;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,15 +30,25 @@ final class Fixtures implements AutoCloseable {
     static final String CHAIN = "test-1";
     static final String GROWN_CLUSTER = "grown";
 
+    /** The answer of the signer with a state file, and that file afterward. */
+    record FileAnswer(Answer answer, ByteString file) {}
+
+    private record FileRequest(ByteString file, Request request) {}
+
     final KeyId key;
     final KeyId wrongKey;
     final byte[] wrongFile;
+    final byte[] emptyFile;
     final FirstMarks recoveredHome;
     final FirstMarks grownHome;
     final IndependentNode independentNode;
 
     private final Path directory;
     private final byte[] secret = secret("validator");
+    private final FileSigner fileSigner;
+    private final SignatureBook book = new SignatureBook();
+    private final Memo<ByteString, byte[]> signatures = new Memo<>(this::computeSignature);
+    private final Memo<FileRequest, FileAnswer> fileAnswers = new Memo<>(this::runFileSigner);
 
     Fixtures(Path directory) throws IOException {
         this.directory = directory;
@@ -46,6 +60,8 @@ final class Fixtures implements AutoCloseable {
         Message vote = new Message(CHAIN, new Position(5010, 0, Position.PREVOTE), Block.NIL, Instant.EPOCH);
         stranger.answer(new Request.Sign(vote, wrongKey.publicKey().hex()));
         wrongFile = Files.readAllBytes(stranger.stateFile());
+        fileSigner = newSigner("validator");
+        emptyFile = Files.readAllBytes(fileSigner.stateFile());
         independentNode = new IndependentNode();
     }
 
@@ -55,13 +71,36 @@ final class Fixtures implements AutoCloseable {
     }
 
     /** A signer of the key with this name that has signed nothing. */
-    FileSigner newSigner(String name) throws IOException {
+    private FileSigner newSigner(String name) throws IOException {
         Path state = directory.resolve(name + "-state.json");
-        Files.deleteIfExists(state);
         return new FileSigner(name, directory.resolve(name + ".json"), state);
     }
 
+    SignatureBook newBook() {
+        return book.forNextHistory();
+    }
+
+    /** @throws UncheckedIOException if a real node would not start with this state file */
+    FileAnswer askFileSigner(byte[] file, Request request) {
+        return fileAnswers.get(new FileRequest(ByteString.copyFrom(file), request));
+    }
+
+    private FileAnswer runFileSigner(FileRequest asked) {
+        try {
+            Files.write(fileSigner.stateFile(), asked.file().toByteArray());
+            fileSigner.load();
+            Answer answer = fileSigner.answer(asked.request());
+            return new FileAnswer(answer, ByteString.copyFrom(Files.readAllBytes(fileSigner.stateFile())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     byte[] sign(ByteString bytes) {
+        return signatures.get(bytes).clone();
+    }
+
+    private byte[] computeSignature(ByteString bytes) {
         byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
         Ed25519.sign(
                 secret,

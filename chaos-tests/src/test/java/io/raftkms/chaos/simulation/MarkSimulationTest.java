@@ -103,6 +103,16 @@ class MarkSimulationTest {
         assertThat(Simulation.run(fixtures, History.plain(seed)).broken()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {309, 707, 1309})
+    @Tag("slow")
+    void historyWithALostStateFileKeepsEveryPromise(long seed) throws IOException {
+        History history = History.of(seed);
+
+        assertThat(history.moves().get(0).action()).isEqualTo(Action.LOSE_STATE_FILE);
+        assertThat(Simulation.run(fixtures, history).broken()).isEmpty();
+    }
+
     @Test
     @Tag("slow")
     void seedDecidesTheWholeHistory() throws IOException {

@@ -71,6 +71,14 @@ class MishapTest {
         return operator.recover(true, false);
     }
 
+    /** The recovery waits until this change lets one of our nodes hear the other validators. */
+    private Plan recoverOnceHeard(Runnable change) {
+        assertThat(Submissions.failure(recoverWaitingChain()).map(Failure::code))
+                .contains(MessageCode.WATCH_NOT_DONE);
+        change.run();
+        return operator.recover(true, false);
+    }
+
     private void restartAndHeal() {
         world.startNodes(World.Signer.CLUSTER, false);
         world.run(8);
@@ -87,7 +95,7 @@ class MishapTest {
         assertThat(world.chain.networkHas(prevote)).isTrue();
         assertThat(world.chain.nodeHas(cutOff, prevote)).isFalse();
 
-        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+        assertThat(recoverOnceHeard(() -> world.setHalted(false))).isInstanceOf(Plan.Done.class);
         restartAndHeal();
     }
 
@@ -98,7 +106,9 @@ class MishapTest {
         Position prevote = signThroughCluster(new Layout(nodes, true, independentRpc));
         holdPrevote(holder, prevote);
 
-        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+        Plan end = nodes > 1 ? recoverWaitingChain() : recoverOnceHeard(() -> world.regainPeers(holder));
+
+        assertThat(end).isInstanceOf(Plan.Done.class);
         HeightRoundStep mark = world.leader.mark();
         restartAndHeal();
         assertThat(mark).isEqualTo(World.position(prevote));
@@ -149,7 +159,9 @@ class MishapTest {
         world.startNodes(World.Signer.CLUSTER, false);
         world.run(8);
 
-        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+        // No node can list the validators yet, so the operator must give the height.
+        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Wait.class);
+        assertThat(operator.recover(true, true)).isInstanceOf(Plan.Done.class);
 
         assertThat(world.leader.mark()).isEqualTo(world.highestSigned());
         restartAndHeal();

@@ -183,7 +183,7 @@ final class ModelRpc {
     }
 
     /**
-     * The real probe, except for its watch for a halt, which sleeps.
+     * The real probe, except for its watch for a halt, which sleeps. Gossip goes on between its two reads of the votes.
      *
      * @param stalled whether the chain makes no new block
      */
@@ -194,7 +194,7 @@ final class ModelRpc {
                 RpcAddresses.NONE,
                 this::askRelay,
                 clock,
-                new Poller(() -> 0, pause -> {}),
+                new Poller(() -> 0, chain::gossipFor),
                 Runnable::run);
         boolean quiet = seesNoBlock(stalled);
         return (ChainProbe) Proxy.newProxyInstance(

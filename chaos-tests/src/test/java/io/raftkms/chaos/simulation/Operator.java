@@ -37,15 +37,18 @@ import java.util.stream.Stream;
 /**
  * The commands that give a key its mark. The operator may pick any file, but makes only true statements. A command ends
  * with {@link Plan.Ask} if it needs a statement that would be false. There is one exception: the operator relies on a
- * command to find a vote that a known node has, and does not look at each node first. Whoever gives a height or a file
+ * command to find a vote that a known node or the network has, and does not look at each node first. Whoever gives an override or a file
  * vouches for the nodes that cannot be read, and so does that only if none of them holds a higher vote.
  */
 final class Operator {
     final Submissions submissions;
+    /** Whether an operator who relies on the commands has confirmed a height that the chain has left. */
+    boolean confirmedOldHeight;
 
     private final World world;
     private final KeyId key;
     private int interruptedAt;
+    private boolean careful = true;
 
     Operator(World world) {
         this.world = world;
@@ -58,6 +61,20 @@ final class Operator {
         interruptedAt = question;
     }
 
+    /**
+     * From now on, the operator states that the chain waits whenever it is halted, confirms any height that is shown,
+     * and leaves every check to the command.
+     */
+    void relyOnCommands() {
+        careful = false;
+    }
+
+    Plan init(HeightRoundStep mark) {
+        world.stopFileSigner();
+        Claim claim = new Claim.FirstMark(new Enrolment.Floor(mark, Optional.empty()));
+        return run("state init", Intent.of(key, claim), seesStall());
+    }
+
     Plan takeOver() {
         Claim claim = new Claim.ChainHeight(Optional.empty());
         return run(
@@ -65,7 +82,7 @@ final class Operator {
                 world.signer == World.Signer.FILE
                         ? Intent.takeOver(key, claim)
                         : Intent.takeOver(key, claim, Statement.OLD_SIGNER_STOPPED),
-                world.watchForStall());
+                seesStall());
     }
 
     Plan takeOverNewChain() {
@@ -76,7 +93,7 @@ final class Operator {
                         key,
                         new Claim.FirstMark(
                                 new Enrolment.NewChain(world.chain.height() == 0 ? world.chain.openHeight() : 1))),
-                world.watchForStall());
+                seesStall());
     }
 
     /** The old signer still runs, so the plan must object before the question that stops it. */
@@ -95,7 +112,7 @@ final class Operator {
     /** {@code chain take-over --state}, or {@code state import --raise}. */
     Plan giveFile(byte[] file, boolean takeOver, boolean chainWaits, Statement... further) {
         world.stopFileSigner();
-        boolean stalled = world.watchForStall();
+        boolean stalled = seesStall();
         HeightRoundStep at = World.positionOf(file);
         world.note("the file is at " + at + (chainWaits ? ", with --chain-waits" : ""));
         Set<Statement> stated = EnumSet.of(Statement.OLD_SIGNER_STOPPED, further);
@@ -130,12 +147,12 @@ final class Operator {
     }
 
     private Plan importAll(SignerFile... files) {
-        return run("state import", Intent.of(key, new Claim.FromFiles(List.of(files), false)), world.watchForStall());
+        return run("state import", Intent.of(key, new Claim.FromFiles(List.of(files), false)), seesStall());
     }
 
     /** Raises the mark to the chain's newest block. */
     Plan raise() {
-        boolean stalled = world.watchForStall();
+        boolean stalled = seesStall();
         return run("state raise", Intent.of(key, new Claim.HigherMark(Optional.of(endOfNewest()))), stalled);
     }
 
@@ -144,7 +161,9 @@ final class Operator {
     }
 
     Plan raiseForWaitingChain(Optional<HeightRoundStep> floor, boolean ignoreRpc) {
-        if (!world.watchForStall() || !mayStateChainWaits(floor.orElse(HeightRoundStep.ZERO), floor.isPresent())) {
+        if (!seesStall()
+                || !(mayStateChainWaits(floor.orElse(HeightRoundStep.ZERO), floor.isPresent())
+                        || (!ignoreRpc && networkWouldTell()))) {
             return new Plan.Ask(Statement.CHAIN_WAITS);
         }
         Claim claim = new Claim.HigherMark(floor);
@@ -183,10 +202,13 @@ final class Operator {
     }
 
     Plan recover(boolean chainWaits, boolean givesHeight) {
-        boolean stalled = world.watchForStall();
+        boolean stalled = seesStall();
         ChainProbe probe = probe(stalled);
         RecoveryRule.OldKey old = world.leader.lost.orElseThrow();
-        if (chainWaits && !(stalled && mayStateChainWaits(old.lowerBound(), givesHeight))) {
+        if (chainWaits
+                && !(stalled
+                        && (mayStateChainWaits(old.lowerBound(), givesHeight)
+                                || (!givesHeight && networkWouldTell())))) {
             return new Plan.Ask(Statement.CHAIN_WAITS);
         }
         OptionalLong newest = OptionalLong.of(world.chain.closedHeight());
@@ -208,9 +230,13 @@ final class Operator {
         }
         return submissions.run(name, true, repeated -> {
             Plan plan = rule.apply(OptionalLong.empty());
+            confirmedOldHeight |= !careful && plan instanceof Plan.Ask shown && shown.height() < newest.getAsLong();
             // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
             return plan instanceof Plan.Ask ask
-                            && (!stalled || ask.height() == newest.getAsLong() || ask.height() == world.chain.height())
+                            && (!careful
+                                    || !stalled
+                                    || ask.height() == newest.getAsLong()
+                                    || ask.height() == world.chain.height())
                     ? rule.apply(OptionalLong.of(ask.height()))
                     : plan;
         });
@@ -218,8 +244,19 @@ final class Operator {
 
     /** @param vouches whether the command gets a height or a file */
     private boolean mayStateChainWaits(HeightRoundStep given, boolean vouches) {
-        return hasNoOpenVoteAbove(given)
+        return !careful
+                || hasNoOpenVoteAbove(given)
                 || world.openSignatures().limit(1).anyMatch(vouches ? world.rpc::shows : world.rpc::hasWitness);
+    }
+
+    /** Whether a command that hears the network must find the last vote. {@link HaltedChainCasesTest} has the other cases. */
+    boolean networkWouldTell() {
+        return world.rpc.mode() != ModelRpc.Mode.ABSENT
+                && world.rpc.mode() != ModelRpc.Mode.LAGGING
+                && world.nodes.withPeers(false).stream().noneMatch(world.chain::hasHeardOthers)
+                && world.openSignatures()
+                        .limit(1)
+                        .anyMatch(at -> at.step() != Position.PROPOSAL && world.chain.networkHas(at));
     }
 
     private boolean rpcShowsEveryVote() {
@@ -233,8 +270,13 @@ final class Operator {
         return Stream.of(given, world.leader.mark(), endOfNewest()).anyMatch(world::isAboveAllSignatures);
     }
 
-    private HeightRoundStep endOfNewest() {
+    HeightRoundStep endOfNewest() {
         return HeightRoundStep.endOf(world.chain.closedHeight());
+    }
+
+    /** An operator who only follows the manual has seen the halt earlier, and gives gossip no time. */
+    private boolean seesStall() {
+        return !careful || world.watchForStall();
     }
 
     private Plan submit(String name, Command command) {
@@ -316,8 +358,12 @@ final class Operator {
                 yield Optional.of("yes");
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
-            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.closedHeight()));
-            case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.openHeight()));
+            // The question takes no height 0, so a chain without a block counts as being at its first height.
+            case CHAIN_HEIGHT -> Optional.of(String.valueOf(Math.max(1, world.chain.closedHeight())));
+            case HALTED_HEIGHT -> {
+                confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
+                yield Optional.of(String.valueOf(careful ? world.chain.openHeight() : ask.height()));
+            }
             default -> Optional.empty();
         };
     }

@@ -1,10 +1,12 @@
 package io.raftkms.chaos.simulation;
 
+import io.raftkms.chaos.chain.Disk;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,6 +56,7 @@ final class Simulation {
                 case 3 ->
                     Stream.of(Action.HALT, Action.IMPORT, Action.START_NODE, Action.RAISE_FOR_WAITING_CHAIN)
                             .forEach(action -> moves.add(new Move(action, random.nextLong(), 0)));
+                case 4 -> moves.add(new Move(Action.LOSE_STATE_FILE, random.nextLong(), 0));
                 default -> {}
             }
             for (Move move : plain(seed).moves()) {
@@ -182,6 +185,9 @@ final class Simulation {
             case LOSE_CLUSTER_WITH_OLDEST_BUNDLE -> leader.state().isPresent();
             case RECOVER_AFTER_OUTAGE -> inCluster && world.signer == World.Signer.CLUSTER;
             case INTERRUPT_TAKE_OVER -> world.signer == World.Signer.FILE;
+            case REGAIN_PEERS_SLOWLY -> !runningWithoutPeers().isEmpty();
+            case LOSE_STATE_FILE ->
+                world.signer == World.Signer.FILE && world.bundles.isEmpty() && world.chain.closedHeight() > 0;
             default -> true;
         };
     }
@@ -231,11 +237,46 @@ final class Simulation {
             case HOLD_VOTE -> holdVote(any(world.nodes.started(), random));
             case LOSE_CLUSTER_WITH_OLDEST_BUNDLE -> always(() -> exits.lose(world.bundles.get(0)));
             case RECOVER_AFTER_OUTAGE -> recoverAfterOutage(random);
+            case COPY_DISK -> always(() -> world.nodes.surviving().forEach(world.chain::copyDisk));
+            case REBUILD_NODE -> always(() -> rebuild(any(world.nodes.surviving(), random), random));
+            case REGAIN_PEERS_SLOWLY ->
+                always(() -> world.chain.regainPeers(
+                        any(runningWithoutPeers(), random), Duration.ofSeconds(1 + random.nextInt(10))));
+            case LOSE_STATE_FILE -> loseStateFile(random);
             case INTERRUPT_TAKE_OVER -> {
                 operator.interruptAt(1 + random.nextInt(2));
                 yield changes(operator::takeOver) && world.events.contains(Event.INTERRUPTED);
             }
         };
+    }
+
+    private List<Integer> runningWithoutPeers() {
+        return world.nodes.withPeers(false).stream().filter(world.chain::isUp).toList();
+    }
+
+    /** A rebuilt node often has no peers at first. */
+    private void rebuild(int node, Random random) {
+        world.rebuildNode(node, any(List.of(Disk.WITHOUT_WAL, Disk.RESTORED, Disk.STATE_SYNC), random));
+        if (random.nextBoolean()) {
+            world.chain.losePeers(node);
+        }
+    }
+
+    /** The chain halts after our vote, and the node's disk is lost. The operator may forget to start the node. */
+    private boolean loseStateFile(Random random) {
+        world.setHalted(true);
+        world.run(OUTAGE_TICKS);
+        rebuild(world.nodes.started().get(0), random);
+        if (!operator.networkWouldTell() || !changes(() -> operator.init(operator.endOfNewest()))) {
+            return false;
+        }
+        if (random.nextBoolean()) {
+            world.startNodes(World.Signer.CLUSTER, false);
+        }
+        operator.raiseForWaitingChain(Optional.of(operator.endOfNewest()), false);
+        world.startNodes(World.Signer.CLUSTER, false);
+        world.run(OUTAGE_TICKS);
+        return true;
     }
 
     /** A node loses its peers, and votes while the other node restarts. */

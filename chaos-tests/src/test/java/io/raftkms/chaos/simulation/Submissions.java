@@ -1,6 +1,7 @@
 package io.raftkms.chaos.simulation;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -20,6 +21,7 @@ final class Submissions {
     }
 
     private final World world;
+    private boolean triesInterruptions = true;
     private int entries;
     private int killedAfter = MOST_ENTRIES;
 
@@ -30,6 +32,11 @@ final class Submissions {
     /** Commands are killed after this many entries, and the history goes on without their remaining entries. */
     void killAfter(int count) {
         killedAfter = count;
+    }
+
+    /** Saves most of a command's time. */
+    void skipInterruptions() {
+        triesInterruptions = false;
     }
 
     void stopKilling() {
@@ -51,13 +58,17 @@ final class Submissions {
         LedgerState after = leader.ledger;
         String expected = leader.describe();
         int total = entries;
-        for (int cut = 1; cut <= total && end instanceof Plan.Done; cut++) {
+        for (int cut = 1; triesInterruptions && cut <= total && end instanceof Plan.Done; cut++) {
             leader.ledger = before;
             carryOut(first, command, untilDone, false, cut);
             LedgerState interrupted = leader.ledger;
             for (boolean sameProcess : List.of(true, false)) {
                 leader.ledger = interrupted;
                 Plan again = carryOut(command.next(sameProcess), command, untilDone, sameProcess, MOST_ENTRIES);
+                if (name.equals("state init") && cut < total && leader.is(KeyState::paused)) {
+                    // The repeated command warns of this pause, and advises the resumption.
+                    leader.submit(new Command.Resume(new KeySelection.One(world.fixtures.key)));
+                }
                 Optional<MessageCode> code = failure(again).map(Failure::code);
                 boolean lateFile = name.equals("state import")
                         && !sameProcess

@@ -3,7 +3,7 @@ package io.raftkms.chaos.simulation;
 import com.google.protobuf.ByteString;
 import io.raftkms.chaos.chain.Answer;
 import io.raftkms.chaos.chain.ChainModel;
-import io.raftkms.chaos.chain.FileSigner;
+import io.raftkms.chaos.chain.Disk;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.chain.Request;
 import io.raftkms.chaos.chain.SignatureBook;
@@ -21,8 +21,6 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.ConfirmationRule;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,6 +48,8 @@ final class World {
     enum Signer {
         NONE,
         FILE,
+        /** A remote signer that gave the nodes its public key, and was then stopped. The nodes still serve RPC. */
+        STOPPED,
         CLUSTER
     }
 
@@ -82,9 +82,10 @@ final class World {
     boolean importedOldFile;
     /** Whether, in addition, RPC could not show every vote at that time. */
     boolean importedBlindly;
+    /** Whether the cluster has signed something new at or below a signature, even if that is an accepted risk. */
+    boolean signedTwice;
 
-    private final SignatureBook book = new SignatureBook();
-    private final FileSigner fileSigner;
+    private final SignatureBook book;
     private final Set<HeightRoundStep> excused = new HashSet<>();
     /** The positions signed since the last reset, except for those in {@link #lost}. */
     private final NavigableSet<Position> signed = new TreeSet<>();
@@ -106,10 +107,15 @@ final class World {
     /** @param launched false for a chain before its genesis, whose nodes have never run */
     World(Fixtures fixtures, Layout layout, boolean needsValidator, boolean launched, Random random)
             throws IOException {
+        this(fixtures, layout, needsValidator ? 40 : 10, launched, random);
+    }
+
+    /** @param power of our validator, in percent */
+    World(Fixtures fixtures, Layout layout, int power, boolean launched, Random random) throws IOException {
         this.fixtures = fixtures;
+        this.book = fixtures.newBook();
         this.layout = layout;
-        this.needsValidator = needsValidator;
-        int power = needsValidator ? 40 : 10;
+        this.needsValidator = 3 * power >= 100;
         int version = 4 + random.nextInt(2);
         long first = random.nextInt(6) == 0 && !layout.fromExport() ? 1 : OLD_CHAIN_HEIGHT;
         LiveChain.Settings settings = new LiveChain.Settings(
@@ -118,8 +124,7 @@ final class World {
         nodes = new OwnNodes(chain, layout.nodes(), () -> now);
         rpc = new ModelRpc(chain, layout, fixtures.independentNode, () -> now);
         leader = new Leader(fixtures.key, version, FirstMarks.ANY, false, Optional.empty());
-        fileSigner = fixtures.newSigner("validator");
-        copyFile();
+        files.add(fixtures.emptyFile);
         log.add(layout + ", power " + power + " %, log version " + version + ", first height " + first);
         if (!launched) {
             return;
@@ -167,6 +172,12 @@ final class World {
         noticeLosses(() -> nodes.lose(node));
     }
 
+    /** Stops a node, and replaces its data. */
+    void rebuildNode(int node, Disk disk) {
+        stopNode(node);
+        noticeLosses(() -> chain.replaceDisk(node, disk));
+    }
+
     void regainPeers(int node) {
         if (chain.heldBy(node).isPresent()) {
             events.add(Event.HELD_VOTE_GOSSIPED);
@@ -184,8 +195,10 @@ final class World {
         });
     }
 
-    private boolean isKept(Position at) {
-        return chain.networkHas(at) || nodes.surviving().stream().anyMatch(node -> chain.nodeHas(node, at));
+    boolean isKept(Position at) {
+        return chain.networkHas(at)
+                || chain.stoppedPeerHas(at)
+                || nodes.surviving().stream().anyMatch(node -> chain.nodeHas(node, at));
     }
 
     boolean waitsForLostVote() {
@@ -222,9 +235,7 @@ final class World {
         for (int tick = 0; tick < ticks; tick++) {
             now = now.plus(TICK);
             chain.advance();
-            nodes.started().stream()
-                    .filter(node -> linked)
-                    .forEach(node -> chain.next(node).ifPresent(request -> serve(node, request)));
+            nodes.started().stream().filter(node -> linked).forEach(this::serveNext);
             if (!nodesAreHealthy() || chain.jailed()) {
                 lastHindered = chain.height();
             }
@@ -234,8 +245,17 @@ final class World {
         book.conflicts().forEach(this::judge);
     }
 
+    /** Answers a node's next request, if it has one. */
+    void serveNext(int node) {
+        chain.next(node).ifPresent(request -> serve(node, request));
+    }
+
     private void serve(int node, Request request) {
-        Answer answer = signer == Signer.FILE ? askFileSigner(request) : askCluster(node, request);
+        Answer answer = switch (signer) {
+            case FILE -> askFileSigner(request);
+            case STOPPED -> request instanceof Request.Sign ? new Answer.Failed("stopped") : askFileSigner(request);
+            case NONE, CLUSTER -> askCluster(node, request);
+        };
         boolean valid = chain.answer(node, answer);
         if (valid && request instanceof Request.Sign sign) {
             Position at = sign.message().at();
@@ -285,14 +305,15 @@ final class World {
     }
 
     private Answer askFileSigner(Request request) {
-        Answer answer = fileSigner.answer(request);
+        Fixtures.FileAnswer result = fixtures.askFileSigner(file(), request);
+        Answer answer = result.answer();
         if (answer instanceof Answer.Signed) {
             boolean isNew = !position(((Request.Sign) request).message().at()).equals(positionOf(file()));
             usedElsewhere |= isNew;
             if (isNew && !fileMayRun) {
                 secondSignerSigned = now;
             }
-            copyFile();
+            files.add(result.file().toByteArray());
         }
         return answer;
     }
@@ -319,11 +340,13 @@ final class World {
             }
         } else if (at.compareTo(highestSigned()) <= 0) {
             // Only luck decides whether the node asks for another block there.
+            signedTwice = true;
             note("the cluster signs " + sign.message());
             Violation.require(trustsOldFile(at), "the cluster signs nothing new at or below a signature");
             risks.add(Risk.IMPORTED_MARK_TOO_LOW);
             excused.add(at);
         } else if (lost.contains(sign.message().at())) {
+            signedTwice = true;
             risks.add(Risk.SIGNED_OVER_LOST_VOTE);
         }
         return new Answer.Signed(SignatureBook.CLUSTER, time, HexFormat.of().formatHex(fixtures.sign(bytes)));
@@ -382,22 +405,11 @@ final class World {
         return files.get(files.size() - 1);
     }
 
+    /** Fails if a node would not start with this file. */
     void install(byte[] state) {
-        try {
-            Files.write(fileSigner.stateFile(), state);
-            fileSigner.load();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        files.add(state);
-    }
-
-    private void copyFile() {
-        try {
-            files.add(Files.readAllBytes(fileSigner.stateFile()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        files.add(fixtures.askFileSigner(state, new Request.PublicKey(true))
+                .file()
+                .toByteArray());
     }
 
     static HeightRoundStep positionOf(byte[] file) {
