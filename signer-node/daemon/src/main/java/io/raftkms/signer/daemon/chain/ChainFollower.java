@@ -116,7 +116,6 @@ final class ChainFollower {
     private HaltWatch halt;
     private NodeWatch own;
     private ChainValidators validators;
-    private OpenValidators open;
     private long next = NOT_BEGUN;
     /** Whether commits were left out after an interruption, and have not been searched since. */
     private boolean skipped;
@@ -181,7 +180,6 @@ final class ChainFollower {
         this.own = new NodeWatch(nanoTime);
         this.halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         this.validators = new ChainValidators(node, nanoTime);
-        this.open = new OpenValidators(node);
 
         counts.show(chainId);
     }
@@ -353,7 +351,6 @@ final class ChainFollower {
         own = new NodeWatch(nanoTime);
         halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         validators = new ChainValidators(node, nanoTime);
-        open = new OpenValidators(node);
     }
 
     private void remember() {
@@ -463,9 +460,9 @@ final class ChainFollower {
             validators.followNewest(newest, addresses());
         }
         if (quiet) {
-            open.readAbove(halt.tip().orElseThrow().height());
             Progress before = halt.progress();
-            Optional<ValidatorSet> set = validators.set().map(open::with);
+            Optional<ValidatorSet> set =
+                    validators.withOpenHeight(halt.tip().orElseThrow().height());
             Optional<ConsensusState> judged = halt.judge(set, signed);
             Optional<ConsensusState> votes = judged.isPresent() && signed == halt.waitsAt()
                     ? halt.readOwnVotes(set).or(() -> judged)
@@ -479,7 +476,7 @@ final class ChainFollower {
 
     /** Those of the open height while the chain is quiet, and otherwise those of the last commit that was followed. */
     private Optional<ValidatorSet> presentValidators() {
-        return halt.tip().flatMap(tip -> open.above(tip.height())).or(validators::set);
+        return halt.tip().flatMap(tip -> validators.above(tip.height())).or(validators::set);
     }
 
     /** The blocks below a row are not compared, so they have to be searched. */

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class ChainTasks {
     private static final int AT_ONCE = 2;
     private static final long TURN_MILLIS = 50;
+    private static final long BUSY_TURN_MILLIS = 250;
     private static final long IDLE_SECONDS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ChainTasks.class);
 
@@ -31,6 +32,7 @@ public final class ChainTasks {
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int turns;
+    private volatile boolean busy;
 
     /**
      * @param name what failed, for the log
@@ -84,6 +86,11 @@ public final class ChainTasks {
         };
     }
 
+    /** In a busy process every node seems slow, and more threads would take time from the votes. */
+    void setBusy(boolean now) {
+        busy = now;
+    }
+
     boolean isRunning(String chainId) {
         return running.contains(chainId);
     }
@@ -107,7 +114,8 @@ public final class ChainTasks {
         CompletableFuture<Void> unused = turn.thenRun(() -> passTurn().ifPresent(this::begin));
         try {
             threads.execute(() -> {
-                CompletableFuture<Boolean> limited = turn.completeOnTimeout(false, TURN_MILLIS, TimeUnit.MILLISECONDS);
+                CompletableFuture<Boolean> limited =
+                        turn.completeOnTimeout(false, busy ? BUSY_TURN_MILLIS : TURN_MILLIS, TimeUnit.MILLISECONDS);
                 task.run();
                 limited.complete(true);
             });

@@ -7,6 +7,8 @@ import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -24,6 +26,9 @@ final class ChainValidators {
     private final LongSupplier nanoTime;
     private final RetryPause retry;
     private Optional<ValidatorSet> set = Optional.empty();
+    /** Of the height that a quiet chain is deciding. After a halt at a key switch, only this set has the new key. */
+    private Optional<ValidatorSet> open = Optional.empty();
+
     private String hash = "";
     private long readNanos;
 
@@ -73,6 +78,27 @@ final class ChainValidators {
                 retry.failed();
             }
         }
+    }
+
+    /** Returns the validators of the newest block, and those that only the open height has, which it reads once. */
+    Optional<ValidatorSet> withOpenHeight(long newest) throws InterruptedException {
+        if (newest > 0 && above(newest).isEmpty()) {
+            try {
+                open = Optional.of(rpc.nextValidators(newest + 1));
+            } catch (IOException unknown) {
+                open = Optional.empty();
+            }
+        }
+        return set.map(known -> {
+            Map<String, Long> powers = new HashMap<>(known.powers());
+            above(known.height()).ifPresent(next -> powers.putAll(next.powers()));
+            return new ValidatorSet(known.height(), powers);
+        });
+    }
+
+    /** Empty unless the open height's set was read while this block was the newest. */
+    Optional<ValidatorSet> above(long newest) {
+        return open.filter(next -> next.height() == newest + 1);
     }
 
     private boolean stillHolds(ValidatorSet known, Commit commit, Collection<String> own) {

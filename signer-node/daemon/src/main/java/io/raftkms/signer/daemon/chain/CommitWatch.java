@@ -161,7 +161,7 @@ public final class CommitWatch {
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
-        shared.budget().beginRound();
+        tasks.setBusy(shared.budget().beginRound());
         // In a fixed order, the first chains could always use up the budget.
         List<RpcSources> shuffled = new ArrayList<>(watched);
         Collections.shuffle(shuffled);

@@ -25,10 +25,12 @@ final class ReadBudget {
         this.votesWait = votesWait;
     }
 
-    synchronized void beginRound() {
+    /** Returns whether votes have waited. */
+    synchronized boolean beginRound() {
         size = votesWait.getAsBoolean() ? LEAST : Math.min(MOST, size + LEAST);
         spare = Math.min(left, Math.min(size, MOST_SPARE));
         left = size;
+        return size == LEAST;
     }
 
     /** For a read of an old block, which gets only what the last round has left over. */
