@@ -98,6 +98,7 @@ public final class LeaderSigning {
     private final Contradictions contradictions;
     private final ScheduledExecutorService later;
     private final RequestBudget budget = new RequestBudget();
+    private final SharedAnswers copies;
 
     /**
      * @param nanoTime a monotonic clock
@@ -133,6 +134,7 @@ public final class LeaderSigning {
         this.turns = turns;
         this.contradictions = contradictions;
         this.later = later;
+        this.copies = new SharedAnswers(nanoTime);
     }
 
     /** Answers a request that a follower has forwarded; the result is the reply of the peer call. */
@@ -154,7 +156,7 @@ public final class LeaderSigning {
      */
     CompletableFuture<SignatureResult> sign(MemberId by, LeaderRequest request, Duration remaining) {
         origins.asked(by);
-        return budget.run(request, () -> answer(request, remaining));
+        return budget.run(request, () -> copies.answer(request, remaining, () -> answer(request, remaining)));
     }
 
     private CompletableFuture<SignatureResult> answer(LeaderRequest request, Duration remaining) {

@@ -157,10 +157,32 @@ class ClusterSignatureServiceTest {
         assertThat(member.cluster.calls).hasSize(160);
     }
 
+    @Test
+    void copiesThroughSeveralMembersCostOneEntryAndOneSignature() throws Exception {
+        leader.cluster.lead(1);
+        member.cluster.follow(FakeMember.B, 1);
+        CompletableFuture<SignatureResult> direct = leader.ask(VOTE);
+        CompletableFuture<SignatureResult> forwarded = member.ask(VOTE);
+        FakeMember.Call call = member.cluster.lastCall();
+        CompletableFuture<byte[]> copy =
+                leader.leaderSigning.signForwarded(FakeMember.B, call.request(), call.deadline());
+        assertThat(leader.cluster.submitted).hasSize(1);
+        assertThat(copy).isNotDone();
+
+        CompletableFuture<SignatureResult> other = leader.ask(request(prevote(6)));
+        leader.cluster.commit(leader.cluster.submitted.get(0));
+        call.reply().complete(copy.get());
+
+        assertSigned(direct);
+        assertSigned(forwarded);
+        assertThat(other).isNotDone();
+        assertThat(leader.key.asked).hasSize(1);
+    }
+
     private void failEightyCalls() {
         member.cluster.follow(FakeMember.B, 1);
         for (int i = 0; i < 80; i++) {
-            assertThat(member.ask(VOTE)).isNotDone();
+            assertThat(member.ask(request(prevote(i + 1)))).isNotDone();
             reply(
                     member,
                     ForwardCodec.encode(
