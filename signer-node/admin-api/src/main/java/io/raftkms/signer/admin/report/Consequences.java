@@ -40,7 +40,11 @@ final class Consequences {
             case CONFIRMATION_BLOCKED -> noNode && rpcFails;
             case BLOCKS_NOT_SEARCHED -> (noNode && rpcFails) || code == ProblemKind.RPC_FAILING;
             case NO_GUESSES -> noNode || code == ProblemKind.RPC_FAILING;
-            case SPARE_RPC_FAILING -> noNode || code == ProblemKind.STANDBY_UNFIT;
+            // The warning names a relay if all addresses fail, and only the nodes behind relays are read.
+            case SPARE_RPC_FAILING ->
+                noNode
+                        || (code == ProblemKind.STANDBY_UNFIT
+                                && warning.subject().relay() == null);
             case MEMBER_LACKS_KEY ->
                 code == MessageCode.KEY_UNUSABLE
                         && Objects.equals(

@@ -134,6 +134,8 @@ final class ChainFollower {
     /** From when the addresses fail until their commits have been compared up to the tip again. */
     private volatile boolean needsStandIn;
 
+    private long replacedNanos;
+
     private volatile List<Problem> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
 
@@ -220,7 +222,11 @@ final class ChainFollower {
 
     /** Empty unless this member led at the last check. Any thread may ask. */
     Optional<ChainObservation> observation() {
-        return serving().orElse(this).seen.map(last -> {
+        return serving().orElse(this).ownObservation();
+    }
+
+    Optional<ChainObservation> ownObservation() {
+        return seen.map(last -> {
             boolean halted = last.progress() == Progress.HALTED;
             boolean known = halted || last.progress() == Progress.RUNNING;
             return new ChainObservation(
@@ -497,7 +503,7 @@ final class ChainFollower {
             state.denied();
             keptUpNanos = began;
         } else if (end >= newest) {
-            state.caughtUp();
+            state.endLag();
         }
         CommitSequence commits = new CommitSequence(node, next, end);
         while (next < end && nanoTime.getAsLong() - began < COMPARE_NANOS) {
@@ -578,7 +584,7 @@ final class ChainFollower {
         remember();
         Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
         for (WatchedKey key : List.copyOf(keys.values())) {
-            Comparison comparison = certain(key, commit.height(), commit);
+            Comparison comparison = certain(key, commit);
             act(key, comparison.finding(), commit.height());
             results.put(key, comparison.result());
         }
@@ -625,18 +631,19 @@ final class ChainFollower {
      * Another member may have signed the vote as a leader that this one does not know of yet, or the key may have been
      * sealed for another signer. So before an alarm, or before a mark is raised, the ledger has to be complete.
      */
-    private Comparison certain(WatchedKey key, long height, Commit commit) throws IOException, InterruptedException {
-        Comparison first = key.compare(height, commit);
+    private Comparison certain(WatchedKey key, Commit commit) throws IOException, InterruptedException {
+        Comparison first = key.compare(next, commit);
         if (first.finding() == VoteFinding.NOTHING) {
             return first;
         }
         if (!trusted) {
-            // The trusted follower hears these nodes as witnesses.
+            // The trusted follower hears these nodes as witnesses, but acts only on votes that prove themselves.
+            key.noteClaim(commit.height(), "That node is the validator's own, and the chain's rpc cannot be asked");
             return new Comparison(CommitResult.UNKNOWN);
         }
         ledger.complete();
         remember();
-        return keys.containsKey(key.key()) ? key.compare(height, commit) : new Comparison(CommitResult.UNKNOWN);
+        return keys.containsKey(key.key()) ? key.compare(next, commit) : new Comparison(CommitResult.UNKNOWN);
     }
 
     private CopiedKeyAlarm alarm(WatchedKey key) {
@@ -657,6 +664,11 @@ final class ChainFollower {
         retry.failed();
         failure = e.getMessage();
         state.fallTo(Mode.FAILING);
+        if (retry.failures() >= TOLD_FAILURES) {
+            // The status now names the failure, and the witnesses are read in full.
+            state.endLag();
+        }
+        replacedNanos = needsStandIn ? replacedNanos : nanoTime.getAsLong();
         // A server that limits its callers answers now and then, but too seldom to keep up.
         needsStandIn |= standIn.isPresent()
                 && (retry.failures() >= BLIND_FAILURES || signedHeight() - next > UNFINISHED_BLOCKS);
@@ -743,6 +755,7 @@ final class ChainFollower {
         if (!replaced) {
             keys.values().forEach(key -> key.warnings().forEach(found::add));
         }
+        keys.values().forEach(key -> key.claim().ifPresent(found::add));
         searches.values().forEach(older -> older.warning().ifPresent(found::add));
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
         boolean fellSilent =
@@ -752,13 +765,14 @@ final class ChainFollower {
         // A node that has not connected yet would explain failing RPC in the status, and so hide a wrong certificate.
         ProblemKind kind =
                 node.failsInTls() && signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;
-        trouble(TOLD_FAILURES)
+        boolean longReplaced = replaced && nanoTime.getAsLong() - replacedNanos > SPARE_PATIENCE_NANOS;
+        trouble(longReplaced ? 0 : TOLD_FAILURES)
                 .filter(why -> !fellSilent && !mistaken)
                 .ifPresent(why -> found.add(
                         replaced && kind == ProblemKind.RPC_FAILING
                                 ? ProblemKind.SPARE_RPC_FAILING.seen(
                                         onlyOwnNodes(),
-                                        Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings)))
+                                        Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings))).ofRelay(settings.relays().get(0).relay())
                                 : kind.seen(notCompared(why), repair())));
         if (state.hasLaggedLong()) {
             found.add(ProblemKind.COMMIT_CHECK_LAGS.seen(
@@ -770,9 +784,10 @@ final class ChainFollower {
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
             node.failures()
-                    .forEach(why -> found.add(ProblemKind.SPARE_RPC_FAILING.seen(
-                            "chain " + chainId + ": one rpc address cannot be read: " + why,
-                            "Check that node, or remove its address from the chain")));
+                    .forEach(why -> found.add(ProblemKind.SPARE_RPC_FAILING
+                            .seen(
+                                    "chain " + chainId + ": one rpc address cannot be read: " + why,
+                                    "Check that node, or remove its address from the chain")));
         }
         return found.stream().map(problem -> problem.ofChain(chainId)).toList();
     }

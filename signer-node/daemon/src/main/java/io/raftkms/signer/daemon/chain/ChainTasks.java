@@ -1,14 +1,11 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.DaemonThreads;
-import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.Queue;
+import io.raftkms.signer.marks.rpc.Turns;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,22 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs at most one task for each chain, so that a node that hangs delays only its own chain. Tasks take turns, two at a
- * time, and a task that outlasts its turn goes on beside the others. So any number of chains share a few threads, and only
- * a slow node occupies a thread by itself. Thread-safe.
+ * Runs at most one task for each chain, so that a node that hangs delays only its own chain. Two tasks run at a
+ * time, and up to twelve if nodes are slow. Only a task that seems to hang gets a thread beyond these. Thread-safe.
  */
 public final class ChainTasks {
+    static final int MOST_SLOW = 12;
+    static final Duration HANGS = Duration.ofSeconds(2);
+
     private static final int AT_ONCE = 2;
-    private static final long TURN_MILLIS = 50;
-    private static final long BUSY_TURN_MILLIS = 250;
+    private static final Duration TURN = Duration.ofMillis(50);
+    private static final Duration BUSY_TURN = Duration.ofMillis(250);
     private static final long IDLE_SECONDS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ChainTasks.class);
 
     private final String name;
     private final Executor threads;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private int turns;
     private volatile boolean busy;
 
     /**
@@ -40,7 +37,8 @@ public final class ChainTasks {
      */
     public ChainTasks(String name, Executor threads) {
         this.name = name;
-        this.threads = threads;
+        Executor quick = new Turns(AT_ONCE, () -> busy ? BUSY_TURN : TURN, threads);
+        this.threads = new Turns(MOST_SLOW, () -> HANGS, quick);
     }
 
     /** Threads that start when they are needed and end by themselves, so that there is nothing to close. */
@@ -63,10 +61,7 @@ public final class ChainTasks {
 
     /** Queues a task whatever else runs for the chain. */
     void queue(String chainId, ChainTask task) {
-        Runnable run = () -> run(chainId, task);
-        if (getsTurn(run)) {
-            begin(run);
-        }
+        threads.execute(() -> run(chainId, task));
     }
 
     /** As {@link #start} on the caller's thread, for a task that calls no node. */
@@ -93,35 +88,6 @@ public final class ChainTasks {
 
     boolean isRunning(String chainId) {
         return running.contains(chainId);
-    }
-
-    private synchronized boolean getsTurn(Runnable task) {
-        if (turns == AT_ONCE) {
-            waiting.add(task);
-            return false;
-        }
-        turns++;
-        return true;
-    }
-
-    private synchronized Optional<Runnable> passTurn() {
-        turns -= waiting.isEmpty() ? 1 : 0;
-        return Optional.ofNullable(waiting.poll());
-    }
-
-    private void begin(Runnable task) {
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        CompletableFuture<Void> unused = turn.thenRun(() -> passTurn().ifPresent(this::begin));
-        try {
-            threads.execute(() -> {
-                CompletableFuture<Boolean> limited =
-                        turn.completeOnTimeout(false, busy ? BUSY_TURN_MILLIS : TURN_MILLIS, TimeUnit.MILLISECONDS);
-                task.run();
-                limited.complete(true);
-            });
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("{} does not run: the member is stopping", name);
-        }
     }
 
     private void run(String chainId, ChainTask task) {

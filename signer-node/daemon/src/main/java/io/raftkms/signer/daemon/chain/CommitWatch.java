@@ -9,6 +9,7 @@ import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
 import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.rpc.Turns;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,7 +80,7 @@ public final class CommitWatch {
         this.nanoTime = nanoTime;
         this.shared = new ChainFollower.Shared(
                 configured,
-                readers,
+                new Turns(ChainTasks.MOST_SLOW, () -> ChainTasks.HANGS, readers),
                 new ReadBudget(votesWait),
                 new LedgerCalls(member),
                 new CommitCounts(metrics),
@@ -99,9 +101,18 @@ public final class CommitWatch {
      * Calls no node, and any thread may ask.
      */
     public List<ChainObservation> observations() {
+        return observations(ChainFollower::observation);
+    }
+
+    /** As {@link #observations()}, but never from a node that only stands in. For whatever affects signing. */
+    public List<ChainObservation> trustedObservations() {
+        return observations(ChainFollower::ownObservation);
+    }
+
+    private List<ChainObservation> observations(Function<ChainFollower, Optional<ChainObservation>> view) {
         return member.leadership().ready()
                 ? Stream.concat(
-                                chains.values().stream().flatMap(chain -> chain.observation().stream()),
+                                chains.values().stream().flatMap(chain -> view.apply(chain).stream()),
                                 unwatched.stream()
                                         .map(id -> new ChainObservation(
                                                 id, null, null, null, null, false, UNUSABLE, List.of())))
@@ -161,7 +172,7 @@ public final class CommitWatch {
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
-        tasks.setBusy(shared.budget().beginRound());
+        tasks.setBusy(shared.budget().beginRound(watched.size()));
         // In a fixed order, the first chains could always use up the budget.
         List<RpcSources> shuffled = new ArrayList<>(watched);
         Collections.shuffle(shuffled);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * any                                      IDLE        this member stops leading
  * </pre>
  *
- * <p>A follower <i>lags</i> from when the {@link ReadBudget} denies it a read until it has caught up. It then still checks the
+ * <p>A follower <i>lags</i> from when the {@link ReadBudget} denies it a read until it has caught up, or RPC keeps failing. It then still checks the
  * newest commit at every {@link #LOOK}.
  */
 @NullMarked
@@ -89,7 +89,7 @@ final class FollowerState {
     void fallTo(Mode lower) {
         mode = lower;
         inTime = 0;
-        lags &= lower == Mode.POLLING;
+        lags &= lower != Mode.IDLE;
     }
 
     void denied() {
@@ -100,7 +100,7 @@ final class FollowerState {
         lags = true;
     }
 
-    void caughtUp() {
+    void endLag() {
         lags = false;
     }
 

@@ -219,6 +219,7 @@ public final class MarkConfirmations {
         Witnesses witnesses;
         try {
             chain = configured.reader(sources, CALL);
+            chain.hurry();
             witnesses = Witnesses.of(sources, configured, readers, nanoTime);
         } catch (IllegalArgumentException unusable) {
             if (!more.isEmpty()) {

@@ -14,9 +14,11 @@ final class ReadBudget {
 
     private static final int MOST = 400;
     private static final int MOST_SPARE = 40;
+    private static final int SMALLEST_SHARE = 4;
 
     private final BooleanSupplier votesWait;
     private int size = MOST;
+    private int share;
     private long left;
     private long spare;
 
@@ -26,9 +28,11 @@ final class ReadBudget {
     }
 
     /** Returns whether votes have waited. */
-    synchronized boolean beginRound() {
+    synchronized boolean beginRound(int chains) {
         size = votesWait.getAsBoolean() ? LEAST : Math.min(MOST, size + LEAST);
         spare = Math.min(left, Math.min(size, MOST_SPARE));
+        // A slow node must not hold the few reads that all chains have.
+        share = size == LEAST ? Math.max(SMALLEST_SHARE, size / Math.max(1, chains)) : size;
         left = size;
         return size == LEAST;
     }
@@ -40,7 +44,7 @@ final class ReadBudget {
 
     /** Returns how many of the wanted reads may be made. */
     synchronized long take(long wanted) {
-        long granted = Math.max(0, Math.min(wanted, left));
+        long granted = Math.max(0, Math.min(wanted, Math.min(share, left)));
         left -= granted;
         return granted;
     }

@@ -28,10 +28,14 @@ public final class VotingShare implements VotingPower {
     /** A little less, because the shares of several keys are rounded. */
     private static final double THIRD = 0.333_333_333;
 
+    /** For how many seconds a leader tries the usual port before the chain counts as one without RPC. */
+    static final int TRIES = 15;
+
     private static final Logger LOG = LoggerFactory.getLogger(VotingShare.class);
 
     private final ChainReaders configured;
     private final Map<String, Double> shares = new HashMap<>();
+    private final Map<String, Integer> tries = new HashMap<>();
     private volatile Set<String> allowed = Set.of();
     private volatile Map<String, Problem> problems = Map.of();
 
@@ -48,11 +52,18 @@ public final class VotingShare implements VotingPower {
                         && configured.sources(chainId).isEmpty());
     }
 
-    /** Called again and again by one thread. */
-    public void follow(List<ChainObservation> observations) {
+    /** Called every second by one thread. */
+    public void follow(CommitWatch commits) {
+        List<ChainObservation> observations = commits.trustedObservations();
         Map<String, RpcSources> guessed = new HashMap<>();
         configured.all(ChainSettings::guessVotes).forEach(chain -> guessed.put(chain.chainId(), chain));
         shares.keySet().retainAll(guessed.keySet());
+        if (observations.isEmpty()) {
+            // A share can grow while another member leads.
+            shares.values().removeIf(share -> share < THIRD);
+            tries.clear();
+        }
+        tries.keySet().retainAll(guessed.keySet());
         Set<String> free = new HashSet<>();
         Map<String, Problem> found = new TreeMap<>();
         for (ChainObservation seen : observations) {
@@ -62,6 +73,7 @@ public final class VotingShare implements VotingPower {
                         .ifPresentOrElse(problem -> found.put(seen.chainId(), problem), () -> free.add(seen.chainId()));
             }
         }
+        free.removeIf(chain -> !shares.containsKey(chain) && tries.merge(chain, 1, Integer::sum) <= TRIES);
         found.forEach((chain, problem) -> {
             if (!problems.containsKey(chain)) {
                 LOG.warn("{}", problem);

@@ -82,8 +82,8 @@ final class WatchedKey {
     private long firstWitnessed = NOT_BEGUN;
 
     private Optional<KeyState> state = Optional.empty();
-    /** The block of the last foreign vote that was not believed, until a hundred commits had none. */
-    private Optional<Long> claimedAt = Optional.empty();
+    /** About the last foreign vote that was not believed, until a hundred commits had none. */
+    private Optional<Problem> claim = Optional.empty();
 
     private int sinceClaim;
     private long signedHeight;
@@ -118,8 +118,8 @@ final class WatchedKey {
      * @return false if the validator was outside the set, so that nothing was counted
      */
     boolean count(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
-        if (claimedAt.isPresent() && ++sinceClaim > Attendance.WINDOW) {
-            claimedAt = Optional.empty();
+        if (claim.isPresent() && ++sinceClaim > Attendance.WINDOW) {
+            claim = Optional.empty();
         }
         proposals.add(commit);
         nil.add(commit, address());
@@ -157,31 +157,37 @@ final class WatchedKey {
                 set, haltedAt.filter(uncounted::isAt).isPresent(), proposals.recentlyLostInARow());
     }
 
-    /** A problem for each thing that is wrong. */
+    /** What is wrong with the cluster's own votes and proposals. */
     Stream<Problem> warnings() {
-        return Stream.of(
-                        attendance.warning(),
-                        proposals.warning(),
-                        nil.warning(key.chainId()),
-                        claimedAt.map(this::claimWarning))
+        return Stream.of(attendance.warning(), proposals.warning(), nil.warning(key.chainId()))
                 .flatMap(Optional::stream);
     }
 
     /** Takes note of a foreign vote that is only the node's claim. */
     void noteClaim(long height) {
-        if (claimedAt.isEmpty()) {
-            LOG.warn("{}", claimWarning(height));
+        noteClaim(
+                height,
+                "The commit's aggregate signature does not prove that the vote exists, so the key is not paused");
+    }
+
+    void noteClaim(long height, String whyNoAlarm) {
+        Problem warning = claimWarning(height, whyNoAlarm);
+        if (claim.isEmpty()) {
+            LOG.warn("{}", warning);
         }
-        claimedAt = Optional.of(height);
+        claim = Optional.of(warning);
         sinceClaim = 0;
     }
 
-    private Problem claimWarning(long height) {
+    Optional<Problem> claim() {
+        return claim.filter(warning -> !isPausedForSecondSigner());
+    }
+
+    private Problem claimWarning(long height, String whyNoAlarm) {
         return ProblemKind.SUSPECT_VOTE.seen(
                 "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
                         + height
-                        + ", but this cluster did not sign that vote. The commit's aggregate signature does not"
-                        + " prove that the vote exists, so the key is not paused",
+                        + ", but this cluster did not sign that vote. " + whyNoAlarm,
                 "If a block explorer shows the vote too,"
                         + " another signer has the key: pause the chain, and stop that signer");
     }
@@ -309,7 +315,7 @@ final class WatchedKey {
     void startRow() {
         firstCompared = NOT_BEGUN;
         firstWitnessed = NOT_BEGUN;
-        claimedAt = Optional.empty();
+        claim = Optional.empty();
         attendance.forget();
         nil.forget();
         proposals.forget();
@@ -322,12 +328,13 @@ final class WatchedKey {
         }
     }
 
-    Comparison compare(long height, Commit commit) {
+    /** @param next the lowest height that is yet to be compared; a follower that lags also looks above it */
+    Comparison compare(long next, Commit commit) {
         if (firstCompared == NOT_BEGUN) {
-            firstCompared = height;
+            firstCompared = next;
         }
         if (!commit.signers().contains(address())) {
-            return new Comparison(commit.isFinal() ? absent(height) : CommitResult.UNKNOWN);
+            return new Comparison(commit.isFinal() ? absent(commit.height()) : CommitResult.UNKNOWN);
         }
         // The usual case needs no check of the signature.
         Optional<HeightRoundStep> own = commit.precommits().get(address()).flatMap(this::positionIfOwn);

@@ -76,7 +76,7 @@ final class Witnesses {
 
     /**
      * @param nodes a reader for each node
-     * @param threads must not make one task wait for another
+     * @param threads must not let a task that hangs stop the others
      */
     Witnesses(List<ChainRpc> nodes, Executor threads, LongSupplier nanoTime) {
         this.nodes = nodes.stream().map(node -> new Witness(node, nanoTime)).toList();

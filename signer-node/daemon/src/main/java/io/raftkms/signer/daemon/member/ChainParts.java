@@ -93,7 +93,7 @@ record ChainParts(
         Duration pause = CommitWatch.CHECK_INTERVAL;
         // On a thread of its own: the work for many chains must not delay any other check.
         PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
-            votingShare.follow(commits.observations());
+            votingShare.follow(commits);
             commits.check();
             missed.check();
             prepared.check();

@@ -5,6 +5,9 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.signer.admin.api.Observations.Asked;
+import io.raftkms.signer.signing.leader.ForwardCodec;
+import io.raftkms.signer.signing.leader.ForwardFormatException;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
 import io.raftkms.signer.signing.leader.RotationState;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignatureService;
@@ -89,13 +92,9 @@ public final class RequestJournal implements SignatureService {
         } else {
             return;
         }
-        Ring ring = chains.computeIfAbsent(
-                ((PrivvalRequest.OfChain) request).chainId(),
-                id -> new Ring(new AtomicReferenceArray<>(KEPT), new AtomicLong(), new AtomicLong()));
+        Ring ring = ring(((PrivvalRequest.OfChain) request).chainId());
         long tookMs = nowMs() - arrivedMs;
-        long fastestMs = ring.fastestMs.updateAndGet(before -> Math.min(before + 1, tookMs));
-        answered.incrementAndGet();
-        waited.addAndGet(tookMs - fastestMs > WAIT_MS ? 1 : 0);
+        countWait(ring, tookMs);
         DecisionLog.position(request)
                 .ifPresent(at -> ring.slots.set(
                         (int) (ring.count.getAndIncrement() % KEPT),
@@ -111,6 +110,30 @@ public final class RequestJournal implements SignatureService {
                                 tookMs,
                                 code(answer),
                                 answer instanceof SignatureResult.Refused)));
+    }
+
+    /** Counts for {@link #votesWait} a request that a peer has just forwarded. That peer's journal remembers it. */
+    public void noteForwarded(byte[] request, CompletableFuture<byte[]> reply) {
+        long arrivedMs = nowMs();
+        try {
+            if (ForwardCodec.decodeRequest(request) instanceof SigningRequest asked) {
+                Ring ring = ring(asked.key().chainId());
+                CompletableFuture<Void> unused = reply.thenRun(() -> countWait(ring, nowMs() - arrivedMs));
+            }
+        } catch (ForwardFormatException invalid) {
+            // The reply says so.
+        }
+    }
+
+    private Ring ring(String chainId) {
+        return chains.computeIfAbsent(
+                chainId, id -> new Ring(new AtomicReferenceArray<>(KEPT), new AtomicLong(), new AtomicLong()));
+    }
+
+    private void countWait(Ring ring, long tookMs) {
+        long fastestMs = ring.fastestMs.updateAndGet(before -> Math.min(before + 1, tookMs));
+        answered.incrementAndGet();
+        waited.addAndGet(tookMs - fastestMs > WAIT_MS ? 1 : 0);
     }
 
     /** Whether more than a quarter of the requests since the last call have waited. */

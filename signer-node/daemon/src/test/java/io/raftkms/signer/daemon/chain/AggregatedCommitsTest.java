@@ -37,10 +37,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A chain whose votes have no time and whose commits have one aggregate signature. It makes a block each second, and the
@@ -80,6 +83,31 @@ class AggregatedCommitsTest {
                 new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), true)));
         watch = InlineWatch.of(member, TestParts.readers(() -> List.of(chain)), metrics, () -> 0, clock);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void claimedVoteIsReportedWhileTheAddressIsDead(boolean byStandIn) throws IOException {
+try (WatchedChain chain = new WatchedChain(key.publicKey())) {
+FakeNode rpc = chain.node();
+        FakeNode own = chain.node();
+        FakeNode claims = byStandIn ? own : rpc;
+        claims.aggregates();
+        chain.watch(List.of(rpc.uri()), List.of(own.uri()));
+        if (byStandIn) {
+            rpc.fail();
+            IntStream.range(0, 6).forEach(second -> chain.checkAfterASecond());
+        }
+
+        chain.signElsewhere(WatchedChain.FIRST + 1, claims);
+        WatchedChain.reach(WatchedChain.FIRST + 2, rpc, own);
+        chain.checkAfterASecond();
+        rpc.fail();
+        IntStream.range(0, 20).forEach(second -> chain.checkAfterASecond());
+
+        assertThat(chain.codes()).contains("suspect_vote", "spare_rpc_failing");
+        assertThat(chain.state().mark().height()).isEqualTo(WatchedChain.FIRST - 1);
+    }
+}
 
     @Test
     void stoppedSignersLastVoteRaisesTheMarkAndNoAlarm() throws InterruptedException {
@@ -141,13 +169,13 @@ class AggregatedCommitsTest {
         watched.noteClaim(500);
 
         for (long height = 500; height <= 500 + Attendance.WINDOW; height++) {
-            assertThat(watched.warnings()).hasSize(1);
+            assertThat(watched.claim()).isPresent();
             Commit commit = new Commit(
                     height, 0, Requests.BLOCK, NOW, Map.of(watched.address(), Optional.empty()), true, 1, "");
             watched.count(commit, WatchedKey.CommitResult.IN_TIME, Optional.empty());
         }
 
-        assertThat(watched.warnings()).isEmpty();
+        assertThat(watched.claim()).isEmpty();
     }
 
     @Test

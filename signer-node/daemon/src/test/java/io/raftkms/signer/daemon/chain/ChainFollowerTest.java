@@ -5,6 +5,9 @@ import static io.raftkms.signer.daemon.chain.WatchedChain.reach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.FakeProvider;
 import java.io.IOException;
@@ -17,6 +20,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +102,71 @@ class ChainFollowerTest {
     }
 
     @Test
+    void addressThatAnswersTooSeldomIsReportedAfterAMinute() throws IOException {
+        FakeNode own = chain.node();
+        chain.watch(List.of(node.uri()), List.of(own.uri()));
+        AtomicLong served = new AtomicLong(FIRST);
+        node.beforeCommit(block -> {
+            if (block > served.get()) {
+                throw new IllegalStateException("closes the connection");
+            }
+        });
+
+        for (int second = 0; second < 90; second++) {
+            served.set(FIRST + second / 2);
+            chain.sign(++height, node, own);
+            reach(height, node, own);
+            pass(1);
+            if (second == 50) {
+                assertThat(chain.codes()).isEmpty();
+            }
+        }
+
+        assertThat(chain.codes()).containsExactly("spare_rpc_failing");
+    }
+
+    @Test
+    void overdueLookLeavesTheAlarmArmedForTheBacklog() {
+        chain.watch(List.of(node.uri()), List.of());
+        sign(8, 1);
+        pass(3);
+        chain.member.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        overload(FollowerState.LOOK.toSeconds());
+        long looked = height + ReadBudget.LEAST - 1;
+        chain.signElsewhere(looked - 3, node);
+        node.beforeCommit(block -> {
+            if (block == looked) {
+                chain.member.commit(new Command.Resume(new KeySelection.Every()));
+            }
+        });
+        overload(1);
+        node.beforeCommit(block -> {});
+        assertThat(chain.state().pause()).isEmpty();
+
+        pass(3);
+
+        assertThat(chain.state().pausedForSecondSigner()).isTrue();
+    }
+
+    @Test
+    void oneFailureDoesNotEndALag() {
+        chain.watch(List.of(node.uri()), List.of());
+        overload(10);
+        node.answersOnce("/status", 500, "busy");
+        overload(8);
+
+        assertThat(chain.codes()).contains("commit_check_lags");
+    }
+
+    @Test
+    void oneOfManyChainsGetsOnlyAPartOfASmallBudget() {
+        ReadBudget budget = new ReadBudget(() -> true);
+        budget.beginRound(40);
+
+        assertThat(List.of(budget.take(30), budget.take(30))).containsExactly(4L, 4L);
+    }
+
+    @Test
     void watchThatYieldsToVotesSaysSoAndStillChecksTheNewestCommits() {
         chain.watch(List.of(node.uri()), List.of());
         sign(8, 1);
@@ -134,6 +204,8 @@ class ChainFollowerTest {
         pass(6);
         assertThat(chain.seen().height()).isEqualTo(height + 50);
         assertThat(chain.member.submitted).isEmpty();
+        assertThat(chain.seen().keys().get(0).votingShare()).isEqualTo(0.1);
+        assertThat(chain.trusted().keys().get(0).votingShare()).isNull();
 
         chain.signElsewhere(height + 1, node);
         reach(height + 2, node);
@@ -163,6 +235,16 @@ class ChainFollowerTest {
             } catch (IOException closed) {
                 // The caller has given up, or the test has ended.
             }
+        }
+    }
+
+    /** Makes more blocks than the budget allows to read. */
+    private void overload(long seconds) {
+        chain.votesWait = true;
+        for (long second = 0; second < seconds; second++) {
+            height += ReadBudget.LEAST + 1;
+            reach(height, node);
+            pass(1);
         }
     }
 

@@ -10,6 +10,21 @@ import org.junit.jupiter.api.Test;
 
 class ChainTasksTest {
     @Test
+    void slowTasksGetNoFurtherThreadUntilOneSeemsToHang() throws InterruptedException {
+        ChainTasks tasks = new ChainTasks("the test", ChainTasks.threads("test"));
+        CountDownLatch read = new CountDownLatch(1);
+        long began = System.nanoTime();
+
+        for (int chain = 0; chain < ChainTasks.MOST_SLOW; chain++) {
+            tasks.start("slow-" + chain, read::await);
+        }
+        tasks.start("further", read::countDown);
+
+        assertThat(read.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(ChainTasks.HANGS.toNanos());
+    }
+
+    @Test
     void eightyChainsAskForTwoThreads() {
         List<Runnable> begun = new ArrayList<>();
         ChainTasks tasks = new ChainTasks("the test", begun::add);
@@ -26,7 +41,7 @@ class ChainTasksTest {
         ChainTasks tasks = new ChainTasks("the test", ChainTasks.threads("test"));
         CountDownLatch read = new CountDownLatch(1);
 
-        for (int chain = 0; chain < 10; chain++) {
+        for (int chain = 0; chain < 20; chain++) {
             tasks.start("hangs-" + chain, read::await);
         }
         tasks.start("healthy", read::countDown);

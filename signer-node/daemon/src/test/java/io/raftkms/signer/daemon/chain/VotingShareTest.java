@@ -137,6 +137,10 @@ class VotingShareTest {
         for (int port : List.of(RelayNode.USUAL_RPC, 36_657)) {
             VotingShare share = watching(new AbsentRpc().readers(key, port));
 
+            for (int second = 0; second < VotingShare.TRIES; second++) {
+                check(share);
+                assertThat(share.allowsGuesses(CHAIN)).isFalse();
+            }
             check(share);
 
             assertThat(share.allowsGuesses(CHAIN)).isEqualTo(port == RelayNode.USUAL_RPC);
@@ -146,7 +150,7 @@ class VotingShareTest {
 
     private void check(VotingShare share) {
         watch.check();
-        share.follow(watch.observations());
+        share.follow(watch);
     }
 
     private VotingShare watching(ChainReaders readers) {

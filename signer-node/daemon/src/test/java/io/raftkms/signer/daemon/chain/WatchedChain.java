@@ -7,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -48,8 +49,8 @@ final class WatchedChain implements AutoCloseable {
     final FakeMember member = new FakeMember();
     final AtomicLong nanos = new AtomicLong();
     final RecordedKey key = new RecordedKey(1);
-    final KeyId keyId = new KeyId(CHAIN, key.publicKey());
-    final String address = ConsensusAddress.of(key.publicKey()).hex();
+    final KeyId keyId;
+    final String address;
     /** The first height at which the cluster may sign. */
     long first = FIRST;
 
@@ -64,6 +65,13 @@ final class WatchedChain implements AutoCloseable {
     private CommitWatch watch;
 
     WatchedChain() {
+        this(new RecordedKey(1).publicKey());
+    }
+
+    /** No signature verifies if this is not the public key of {@link #key}. */
+    WatchedChain(ConsensusPublicKey enrolled) {
+        keyId = new KeyId(CHAIN, enrolled);
+        address = ConsensusAddress.of(enrolled).hex();
         member.lead(1);
         member.commitAtOnce();
     }
@@ -167,6 +175,10 @@ final class WatchedChain implements AutoCloseable {
 
     ChainObservation seen() {
         return watch.observations().get(0);
+    }
+
+    ChainObservation trusted() {
+        return watch.trustedObservations().get(0);
     }
 
     List<BlockStrip> blocks() {

@@ -6,9 +6,12 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.signing.leader.ForwardCodec;
+import io.raftkms.signer.signing.leader.LeaderRequest;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,18 @@ class RequestJournalTest {
     private final ConsensusPublicKey key = new RecordedKey(1).publicKey();
     private long nanos;
     private final RequestJournal journal = new RequestJournal(new MissWorld(), () -> nanos);
+
+    @Test
+    void requestThatAPeerHasForwardedCountsToo() {
+        LeaderRequest request = LeaderRequest.of(key, "node", 1, Requests.request(Requests.prevote(5)));
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        journal.noteForwarded(ForwardCodec.encode(request, ""), reply);
+        nanos += TimeUnit.SECONDS.toNanos(1);
+        reply.complete(new byte[0]);
+
+        assertThat(journal.votesWait()).isTrue();
+        assertThat(journal.requests(Requests.CHAIN)).isEmpty();
+    }
 
     @Test
     void oneSlowRequestIsNoOverloadButManyAre() {

@@ -47,6 +47,11 @@ public final class ChainRpc {
         this.preferred = this.addresses.get(0);
     }
 
+    /** Blocks are missed while this reader waits, so from now on it pauses only briefly after status 429. */
+    public void hurry() {
+        addresses.forEach(address -> address.node.hurry());
+    }
+
     public String chainId() {
         return chainId;
     }

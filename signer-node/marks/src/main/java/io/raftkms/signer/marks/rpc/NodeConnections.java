@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * call. So a call whose response has not begun after a third of its time is made once more with a new client, and the
  * first response counts. That also passes a node that hangs behind a load balancer.
  *
- * <p>After status 429, no reader in this process calls that address until its {@code Retry-After} is over. Thread-safe.
+ * <p>Thread-safe.
  */
 final class NodeConnections {
     /** What Java buffers for each HTTP/2 call whose reader is busy. Its default is 16 MiB, and no builder can set it. */
@@ -34,17 +34,12 @@ final class NodeConnections {
     /** Longer than any call that was given the old client. */
     private static final Duration UNTIL_CLOSED = Duration.ofMinutes(1);
 
-    private static final long USUAL_RETRY_SECONDS = 2;
-    private static final long MOST_RETRY_SECONDS = 60;
-
     private static final Map<ExtraAuthorities, NodeConnections> SHARED = new ConcurrentHashMap<>();
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
 
     private final ExtraAuthorities authorities;
     /** The addresses to which the client may have a connection. */
     private final Set<URI> connected = new HashSet<>();
-
-    private final Map<URI, Long> limitedUntilNanos = new ConcurrentHashMap<>();
 
     private HttpClient client;
     private long renewedNanos = System.nanoTime() - BETWEEN_RENEWALS.toNanos();
@@ -60,32 +55,30 @@ final class NodeConnections {
     }
 
     /** As {@link NodeHttp#get}. */
-    CompletableFuture<RpcReply> get(URI base, String path, Duration limit) {
+    CompletableFuture<RpcReply> get(URI base, String path, Duration limit, RetryAfter rate) {
         long beganNanos = System.nanoTime();
-        if (limitedUntilNanos.getOrDefault(base, beganNanos) - beganNanos > 0) {
+        if (!rate.allowsCall()) {
             return CompletableFuture.failedFuture(new IOException("the server limits its callers (status 429)"));
         }
         CompletableFuture<Boolean> silent = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, limit.toNanos() / PARTS_OF_A_CALL, TimeUnit.NANOSECONDS);
-        CompletableFuture<RpcReply> first = call(client(), base, path, limit, () -> silent.complete(false))
+        CompletableFuture<RpcReply> first = call(client(), base, path, limit, rate, () -> silent.complete(false))
                 .whenComplete((reply, failure) -> silent.complete(false));
         return silent.thenComposeAsync(
                 again -> {
                     Duration left = limit.minusNanos(System.nanoTime() - beganNanos);
-                    return again ? either(first, call(withoutConnectionTo(base), base, path, left, () -> {})) : first;
+                    return again
+                            ? either(first, call(withoutConnectionTo(base), base, path, left, rate, () -> {}))
+                            : first;
                 },
                 NodeHttp.THREADS);
     }
 
-    private CompletableFuture<RpcReply> call(HttpClient used, URI base, String path, Duration limit, Runnable begun) {
+    private CompletableFuture<RpcReply> call(
+            HttpClient used, URI base, String path, Duration limit, RetryAfter rate, Runnable begun) {
         return NodeHttp.get(used, base, path, limit, head -> {
             if (head.statusCode() == Inquiry.TOO_MANY_REQUESTS) {
-                long seconds = head.headers()
-                        .firstValue("Retry-After")
-                        .filter(text -> text.matches("[0-9]{1,9}"))
-                        .map(text -> Math.min(Long.parseLong(text), MOST_RETRY_SECONDS))
-                        .orElse(USUAL_RETRY_SECONDS);
-                limitedUntilNanos.put(base, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds));
+                rate.hit(head.headers().firstValue("Retry-After"));
             }
             begun.run();
             responded(used, base);

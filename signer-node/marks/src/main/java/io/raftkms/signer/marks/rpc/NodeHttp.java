@@ -28,8 +28,9 @@ final class NodeHttp {
     static final Duration CONNECT = Duration.ofSeconds(5);
 
     private static final AnswerMemory MEMORY = new AnswerMemory();
-    /** One for each call that needs one, so that no chain waits for the work of another. They end by themselves. */
-    static final Executor THREADS = Executors.newCachedThreadPool(DaemonThreads.named("rpc-call"));
+    /** For the work on answers, also on those from relays. The threads end by themselves. */
+    static final Executor THREADS =
+            new Turns(4, () -> Duration.ofMillis(50), Executors.newCachedThreadPool(DaemonThreads.named("rpc-call")));
 
     private NodeHttp() {}
 

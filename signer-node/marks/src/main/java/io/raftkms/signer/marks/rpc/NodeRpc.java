@@ -66,6 +66,7 @@ public final class NodeRpc {
     private final boolean relayed;
     private final Inquiry.Way way;
     private final HighestBlock highest = new HighestBlock();
+    private final RetryAfter rate = new RetryAfter(System::nanoTime);
     private final Duration limit;
     private final Semaphore early = new Semaphore(MOST_EARLY);
     /** Whether the last commit came, and was small enough to hold several of its kind. */
@@ -85,7 +86,7 @@ public final class NodeRpc {
         this.relayed = false;
         this.limit = limit;
         this.way = (question, spelling, left) ->
-                NodeConnections.trusting(authorities).get(base, spelling.of(question), left);
+                NodeConnections.trusting(authorities).get(base, spelling.of(question), left, rate);
     }
 
     /** The node of a chain behind a relay, which chooses the spelling itself. */
@@ -156,7 +157,7 @@ public final class NodeRpc {
 
     /** Begins a call for a {@link CommitSequence}; empty if this node is not to be asked early now. */
     Optional<CompletableFuture<RpcReply>> askCommitEarly(long height) {
-        if (!readsEarly || !early.tryAcquire()) {
+        if (!readsEarly || !rate.allowsBurst() || !early.tryAcquire()) {
             return Optional.empty();
         }
         return Optional.of(way.call(commitAt(height), Spelling.PLAIN, limit)
@@ -273,6 +274,10 @@ public final class NodeRpc {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
+    }
+
+    void hurry() {
+        rate.hurry();
     }
 
     void noteBlock(long height) {

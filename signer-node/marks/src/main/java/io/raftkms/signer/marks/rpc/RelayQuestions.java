@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.rpc;
 
-import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.marks.rpc.RelayMessages.Answer;
 import io.raftkms.signer.marks.rpc.RelayMessages.Asked;
@@ -13,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -24,7 +21,7 @@ import java.util.function.Predicate;
  * A member's questions for the nodes behind relays. Each copy of a relay has a mailbox here, and keeps a {@linkplain
  * RelayMessages fetch} open, so a question leaves at once. It goes to every copy, and the first answer of a node counts.
  *
- * <p>Thread-safe. No method waits, and answers are parsed on threads of this class: the threads of the peer port also carry
+ * <p>Thread-safe. No method waits, and answers are parsed on other threads: the threads of the peer port also carry
  * signatures.
  */
 public final class RelayQuestions implements RelayedRpc {
@@ -37,7 +34,6 @@ public final class RelayQuestions implements RelayedRpc {
     private static final byte[] NOTHING = new byte[0];
 
     private final LongSupplier nanoTime;
-    private final Executor parsing;
     private final Map<String, List<Mailbox>> byRelay = new HashMap<>();
     private long lastId;
 
@@ -52,8 +48,6 @@ public final class RelayQuestions implements RelayedRpc {
     /** @param nanoTime a monotonic clock */
     public RelayQuestions(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        // At most one for each open question, so that no chain waits for another. They end by themselves.
-        this.parsing = Executors.newCachedThreadPool(DaemonThreads.named("relay-answers"));
     }
 
     @Override
@@ -85,7 +79,7 @@ public final class RelayQuestions implements RelayedRpc {
                                                     : new IOException(RpcFailure.reason(failure, limit), failure));
                                 }
                             },
-                            parsing);
+                            NodeHttp.THREADS);
         }
         return first;
     }

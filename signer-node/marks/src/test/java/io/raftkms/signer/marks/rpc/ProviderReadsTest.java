@@ -10,6 +10,8 @@ import io.raftkms.signer.marks.rpc.FakeProvider.Urls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +77,33 @@ class ProviderReadsTest {
     }
 
     @Test
+    void status429EndsEarlyReadsAndStopsNoOtherReader() throws Exception {
+        NodeRpc follower = TestRpc.node(node.uri());
+        follower.commit(CHAIN, 90);
+        node.answersOnce("/commit", 429, "slow down");
+        NodeRpc.await(follower.askCommitEarly(91).orElseThrow());
+
+        assertThat(follower.askCommitEarly(92)).isEmpty();
+        assertThat(reader(false).status().height()).isEqualTo(100);
+    }
+
+    @Test
+    void onlyAnUrgentReaderCutsALongPauseShort() {
+        AtomicLong nanos = new AtomicLong();
+        RetryAfter rate = new RetryAfter(nanos::get);
+        rate.hit(Optional.of("60"));
+        nanos.set(Duration.ofSeconds(3).toNanos());
+        assertThat(rate.allowsCall()).isFalse();
+
+        rate.hurry();
+        assertThat(rate.allowsCall()).isTrue();
+        assertThat(rate.allowsBurst()).isFalse();
+
+        nanos.set(Duration.ofMinutes(5).toNanos());
+        assertThat(rate.allowsBurst()).isTrue();
+    }
+
+    @Test
     void nodeWithoutPeersBehindTheSameAddressHidesNoOpenVote() throws Exception {
         node.hasVote(OWN, 101, 0, Step.PREVOTE);
         ChainRpc chain = reader(false);
@@ -111,12 +140,13 @@ class ProviderReadsTest {
 
     @Test
     void callOnALostConnectionSucceedsWithinItsTimeLimit() throws Exception {
+        RetryAfter rate = new RetryAfter(System::nanoTime);
         NodeConnections connections = new NodeConnections(ExtraAuthorities.NONE);
         try (FakeFirewall firewall = new FakeFirewall(node.uri())) {
-            NodeRpc.await(connections.get(firewall.uri(), "/status", NodeRpc.CALL));
+            NodeRpc.await(connections.get(firewall.uri(), "/status", NodeRpc.CALL, rate));
             firewall.forgetsConnections();
 
-            assertThat(NodeRpc.await(connections.get(firewall.uri(), "/status", Duration.ofSeconds(6)))
+            assertThat(NodeRpc.await(connections.get(firewall.uri(), "/status", Duration.ofSeconds(6), rate))
                             .status())
                     .isEqualTo(200);
         }
