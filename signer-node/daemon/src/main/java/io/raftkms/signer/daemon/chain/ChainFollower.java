@@ -2,8 +2,6 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.NodeFacts;
@@ -15,13 +13,10 @@ import io.raftkms.signer.daemon.chain.FollowerState.Mode;
 import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
 import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
-import io.raftkms.signer.daemon.chain.WatchedKey.Comparison;
 import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.plan.ConfirmationRule.NewestBlock;
-import io.raftkms.signer.marks.plan.VoteFinding;
 import io.raftkms.signer.marks.rpc.ChainRpc;
-import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.CommitSequence;
 import io.raftkms.signer.marks.rpc.ConsensusState;
@@ -32,13 +27,9 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -48,13 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the commits of one chain and compares them with the signatures of every key that is enrolled there. Every
+ * Reads the commits of one chain and gives them to a {@link VoteCheck}. Every
  * member remembers what was signed, but only the leader reads commits. A commit whose comparison fails is read again.
- *
- * <p>If a commit has a signature of a key above its mark, the cluster could sign something else there: the key was
- * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
- * lead searches the {@link OlderBlocks} for such signatures, so none is forgotten when a leader is lost before it has
- * raised the mark.
  *
  * <p>{@link FollowerState} says when the chain is read. Everything that the status shows of the chain comes from the nodes
  * that are believed, and the {@link Witnesses} only add verified votes. But while the chain's addresses fail, a second follower
@@ -92,6 +78,7 @@ final class ChainFollower {
     private final RpcSources settings;
     private final LedgerCalls ledger;
     private final LedgerNotes notes;
+    private final VoteCheck check;
     private final CommitCounts counts;
     private final BlockHistory history;
     private final ChainRpc node;
@@ -105,12 +92,6 @@ final class ChainFollower {
     private final ReadBudget budget;
     private final boolean trusted;
     private final Optional<ChainFollower> standIn;
-
-    private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
-    private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
-    private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
-
-    private final Set<Long> foreignAt = new HashSet<>();
 
     private Optional<NewestBlock> believed = Optional.empty();
     private HaltWatch halt;
@@ -170,6 +151,7 @@ final class ChainFollower {
         this.counts = shared.counts();
         this.budget = shared.budget();
         this.notes = new LedgerNotes(chainId, ledger);
+        this.check = new VoteCheck(settings, notes, history, shared, trusted);
         this.history = history;
         this.node = shared.readers().reader(settings, NodeRpc.CALL);
         this.witnesses =
@@ -251,11 +233,11 @@ final class ChainFollower {
      * @param leads whether this member is the leader
      */
     private void check(boolean leads) throws InterruptedException {
-        remember();
+        check.remember();
         // A prepared chain is read only if an operator has asked for RPC.
-        boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
-        boolean looks = own.isDue(signedHeight()) && !keys.isEmpty();
-        state.begin(signedHeight(), halt.usual());
+        boolean reads = leads && !(settings.isOptional() && check.keys().isEmpty());
+        boolean looks = own.isDue(check.signedHeight()) && !check.keys().isEmpty();
+        state.begin(check.signedHeight(), halt.usual());
         boolean mustLook = state.mustLook();
         boolean follows = state.is(Mode.FOLLOWING);
         if (!reads) {
@@ -294,7 +276,7 @@ final class ChainFollower {
     }
 
     private boolean isOwn(NodeStatus status) {
-        return settings.usesRelays() || addresses().contains(status.validator());
+        return settings.usesRelays() || check.addresses().contains(status.validator());
     }
 
     private boolean isForeign(NodeStatus status) {
@@ -304,33 +286,17 @@ final class ChainFollower {
     private void hearWitnesses(boolean mayAsk) throws InterruptedException {
         Optional<LongPredicate> heights =
                 mayAsk ? unsettled.due(state.is(Mode.FOLLOWING), needsStandIn || state.lags()) : Optional.empty();
-        if (heights.isPresent() && !keys.isEmpty()) {
+        if (heights.isPresent() && !check.keys().isEmpty()) {
             witnesses.look(
-                    List.copyOf(keys.keySet()), state.lags() ? NEWEST : MOST_BEHIND, heights.get(), Duration.ZERO);
+                    check.keys().stream().map(WatchedKey::key).toList(),
+                    state.lags() ? NEWEST : MOST_BEHIND,
+                    heights.get(),
+                    Duration.ZERO);
         }
         try {
-            witnesses.offer(this::judge);
+            witnesses.offer(vote -> check.judge(vote, () -> witnesses.isMisfit(vote, believed, clock.instant())));
         } catch (IOException e) {
             LOG.debug("chain {}: a vote will be judged again: {}", chainId, e.getMessage());
-        }
-    }
-
-    /** As {@link #certain}, the ledger is read after the vote, and is complete before anything follows. */
-    private void judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
-        remember();
-        WatchedKey key = keys.get(sighting.key());
-        if (key == null || key.judge(sighting) == VoteFinding.NOTHING) {
-            return;
-        }
-        if (witnesses.isMisfit(sighting, believed, clock.instant())) {
-            return;
-        }
-        ledger.complete();
-        remember();
-        VoteFinding finding = key.judge(sighting);
-        act(key, finding, sighting.vote().at().height());
-        if (finding == VoteFinding.SECOND_SIGNER && keys.containsKey(key.key())) {
-            count(sighting.vote().at().height(), CommitResult.FOREIGN);
         }
     }
 
@@ -339,11 +305,7 @@ final class ChainFollower {
      * takeover, so its RPC is tried before the back-off ends.
      */
     private boolean nodeIsBack() {
-        return failedInSilence && signedHeight() > signedAtFailure;
-    }
-
-    private long signedHeight() {
-        return keys.values().stream().mapToLong(WatchedKey::signedHeight).max().orElse(0);
+        return failedInSilence && check.signedHeight() > signedAtFailure;
     }
 
     private void stopReading() {
@@ -352,29 +314,11 @@ final class ChainFollower {
         next = NOT_BEGUN;
         retry.reset();
         unsettled.reset();
-        searches.clear();
-        keys.values().forEach(WatchedKey::startRow);
+        check.searchAgain();
+        check.keys().forEach(WatchedKey::startRow);
         own = new NodeWatch(nanoTime);
         halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         validators = new ChainValidators(node, nanoTime);
-    }
-
-    private void remember() {
-        notes.take().forEach(this::remember);
-    }
-
-    private void remember(List<KeyState> all) {
-        if (trusted) {
-            history.follow(all);
-        }
-        List<KeyState> enrolled = all.stream().filter(key -> !key.sealed()).toList();
-        List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
-        keys.keySet().retainAll(ids);
-        alarms.keySet().retainAll(ids);
-        searches.keySet().retainAll(ids);
-        for (KeyState key : enrolled) {
-            keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, clock)).remember(key);
-        }
     }
 
     private void read(boolean mustLook) throws IOException, InterruptedException {
@@ -394,15 +338,9 @@ final class ChainFollower {
 
     /** Reads the commits that the node's requests have announced. Anything unusual is left to {@link #poll}. */
     private void follow() throws InterruptedException {
-        long expected = keys.values().stream()
-                .mapToLong(WatchedKey::expectedBlock)
-                .max()
-                .orElse(0);
-        boolean usual = !skipped
-                && expected >= next - 1
-                && expected <= next + MOST_BEHIND
-                && (!trusted || searches.size() == keys.size())
-                && searches.values().stream().noneMatch(OlderBlocks::isDue);
+        long expected =
+                check.keys().stream().mapToLong(WatchedKey::expectedBlock).max().orElse(0);
+        boolean usual = !skipped && expected >= next - 1 && expected <= next + MOST_BEHIND && !check.isSearchDue();
         try {
             if (usual && compareUpTo(expected) && (next >= expected || state.lags())) {
                 keptUpNanos = nanoTime.getAsLong();
@@ -432,7 +370,7 @@ final class ChainFollower {
         }
         boolean restarted = isTip && newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
-            keys.values().forEach(WatchedKey::startRow);
+            check.keys().forEach(WatchedKey::startRow);
             beginRow(Math.max(1, newest));
         } else if (next < newest - MOST_BEHIND) {
             next = newest - MOST_BEHIND;
@@ -445,25 +383,23 @@ final class ChainFollower {
         }
         // The node may be pruned, or the chain may have begun above height 1.
         next = Math.max(next, Math.min(status.earliest(), newest));
-        if (trusted) {
-            for (WatchedKey key : List.copyOf(keys.values())) {
-                search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(key, next, nanoTime)));
-            }
+        if (check.isSearchDue()) {
+            check.searchBelow(next, node, this::behind);
         }
         compareUpTo(newest);
         if (mustLook && state.lags()) {
             // These commits are counted when their turn comes.
             for (long height = Math.max(next, newest - NEWEST); height < newest; height++) {
-                judge(node.commit(height));
+                check.judge(node.commit(height), next);
             }
             state.looked();
         }
-        long signed = signedHeight();
+        long signed = check.signedHeight();
         state.polled(newest, isTip && signed >= newest);
         needsStandIn &= next < newest - 1 && !state.lags();
         boolean quiet = halt.isDue(signed);
         if (isTip && next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
-            validators.followNewest(newest, addresses());
+            validators.followNewest(newest, check.addresses());
         }
         if (quiet) {
             Progress before = halt.progress();
@@ -476,7 +412,7 @@ final class ChainFollower {
             if (before != Progress.HALTED && halt.progress() == Progress.HALTED) {
                 LOG.warn("chain {}: RPC shows no block after {}", chainId, newest);
             }
-            keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), presentValidators(), votes));
+            check.keys().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), presentValidators(), votes));
         }
     }
 
@@ -490,7 +426,7 @@ final class ChainFollower {
         next = height;
         skipped = false;
         unfinishedFrom = Optional.empty();
-        searches.clear();
+        check.searchAgain();
     }
 
     /** Returns false if the time has run out. */
@@ -519,7 +455,7 @@ final class ChainFollower {
                 skipped = true;
                 return true;
             }
-            boolean conclusive = commit.isFinal() || commit.signers().containsAll(addresses());
+            boolean conclusive = commit.isFinal() || commit.signers().containsAll(check.addresses());
             if (!conclusive && newest - next <= UNFINISHED_BLOCKS) {
                 return true;
             }
@@ -541,69 +477,18 @@ final class ChainFollower {
         return next >= end;
     }
 
-    private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
-        if (!older.isDue()) {
-            return;
-        }
-        ChainSignatures.Search search = older.search(node);
-        if (key.judge(search) != VoteFinding.NOTHING) {
-            // Another member may have signed it as a leader that this one does not know of yet.
-            ledger.complete();
-            remember();
-            act(key, key.judge(search), search.highest().orElseThrow().height());
-        }
-        older.conclude(search, this::behind);
-    }
-
-    private void act(WatchedKey key, VoteFinding finding, long height) throws IOException, InterruptedException {
-        if (!keys.containsKey(key.key())) {
-            return;
-        }
-        switch (finding) {
-            case SECOND_SIGNER -> alarm(key).raise(height);
-            case ABOVE_MARK -> raise(key, height);
-            case UNPROVEN -> key.noteClaim(height);
-            case NOTHING -> {}
-        }
-    }
-
-    private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
-        ledger.raise(key.key(), height);
-        LOG.warn(
-                "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}, so"
-                        + " raftkms raised the mark to the end of that block's height",
-                chainId,
-                height,
-                key.address(),
-                key.mark().asMark());
-    }
-
-    /** Acts on the votes of other signers in a commit. */
-    private Map<WatchedKey, CommitResult> judge(Commit commit) throws IOException, InterruptedException {
-        // Its votes were signed before it was read, so the ledger is read after it.
-        remember();
-        Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
-        for (WatchedKey key : List.copyOf(keys.values())) {
-            Comparison comparison = certain(key, commit);
-            act(key, comparison.finding(), commit.height());
-            results.put(key, comparison.result());
-        }
-        if (results.containsValue(CommitResult.FOREIGN)) {
-            count(commit.height(), CommitResult.FOREIGN);
-        }
-        return results;
-    }
-
     private void compare(long height, Commit commit) throws IOException, InterruptedException {
-        Map<WatchedKey, CommitResult> results = judge(commit);
-        validators.follow(commit, addresses());
+        Map<WatchedKey, CommitResult> results = check.judge(commit, next);
+        validators.follow(commit, check.addresses());
         boolean settled = true;
         for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
             WatchedKey key = one.getKey();
             // An unfinished commit does not show that a vote was missed.
             boolean tells = commit.isFinal() || commit.signers().contains(key.address());
             if (!tells || key.count(commit, one.getValue(), validators.set())) {
-                count(height, one.getValue());
+                if (one.getValue() != CommitResult.FOREIGN && serving().isEmpty()) {
+                    counts.add(chainId, one.getValue());
+                }
                 settled &= one.getValue() == CommitResult.IN_TIME || one.getValue() == CommitResult.FOREIGN;
             }
         }
@@ -611,44 +496,8 @@ final class ChainFollower {
         state.compared(
                 settled && results.containsValue(CommitResult.IN_TIME) && !results.containsValue(CommitResult.FOREIGN));
         if (serving().isEmpty()) {
-            history.add(commit, keys.values());
+            history.add(commit, check.keys());
         }
-    }
-
-    /** Several nodes may show the same foreign vote. */
-    private void count(long height, CommitResult result) {
-        if (result == CommitResult.FOREIGN ? foreignAt.add(height) : serving().isEmpty()) {
-            counts.add(chainId, result);
-        }
-        foreignAt.removeIf(one -> Math.abs(one - height) > 2 * MOST_BEHIND);
-    }
-
-    private List<String> addresses() {
-        return keys.values().stream().map(WatchedKey::address).toList();
-    }
-
-    /**
-     * Another member may have signed the vote as a leader that this one does not know of yet, or the key may have been
-     * sealed for another signer. So before an alarm, or before a mark is raised, the ledger has to be complete.
-     */
-    private Comparison certain(WatchedKey key, Commit commit) throws IOException, InterruptedException {
-        Comparison first = key.compare(next, commit);
-        if (first.finding() == VoteFinding.NOTHING) {
-            return first;
-        }
-        if (!trusted) {
-            // The trusted follower hears these nodes as witnesses, but acts only on votes that prove themselves.
-            key.noteClaim(commit.height(), "That node is the validator's own, and the chain's rpc cannot be asked");
-            return new Comparison(CommitResult.UNKNOWN);
-        }
-        ledger.complete();
-        remember();
-        return keys.containsKey(key.key()) ? key.compare(next, commit) : new Comparison(CommitResult.UNKNOWN);
-    }
-
-    private CopiedKeyAlarm alarm(WatchedKey key) {
-        return alarms.computeIfAbsent(
-                key.key(), id -> new CopiedKeyAlarm(key, settings.stopOnForeignSignature(), ledger));
     }
 
     private void worked() {
@@ -659,8 +508,8 @@ final class ChainFollower {
     }
 
     private void failed(IOException e) {
-        failedInSilence = retry.failures() > 0 && signedHeight() == signedAtFailure;
-        signedAtFailure = signedHeight();
+        failedInSilence = retry.failures() > 0 && check.signedHeight() == signedAtFailure;
+        signedAtFailure = check.signedHeight();
         retry.failed();
         failure = e.getMessage();
         state.fallTo(Mode.FAILING);
@@ -671,7 +520,7 @@ final class ChainFollower {
         replacedNanos = needsStandIn ? replacedNanos : nanoTime.getAsLong();
         // A server that limits its callers answers now and then, but too seldom to keep up.
         needsStandIn |= standIn.isPresent()
-                && (retry.failures() >= BLIND_FAILURES || signedHeight() - next > UNFINISHED_BLOCKS);
+                && (retry.failures() >= BLIND_FAILURES || check.signedHeight() - next > UNFINISHED_BLOCKS);
         if (retry.failures() >= BLIND_FAILURES) {
             halt.interrupt();
         }
@@ -707,8 +556,8 @@ final class ChainFollower {
                 && !own.hasAnswered()
                 && !node.failsInTls()
                 && otherChain().isEmpty()
-                && !keys.isEmpty()
-                && keys.values().stream().allMatch(WatchedKey::isNew);
+                && !check.keys().isEmpty()
+                && check.keys().stream().allMatch(WatchedKey::isNew);
     }
 
     private String onlyOwnNodes() {
@@ -734,45 +583,41 @@ final class ChainFollower {
                 haltedAt,
                 haltedAt.isPresent() && halt.isCorroborated(),
                 trouble,
-                keys.values().stream()
-                        .map(key -> key.observation(set, haltedAt))
-                        .toList(),
+                check.keys().stream().map(key -> key.observation(set, haltedAt)).toList(),
                 new NodeFacts(
                         own.syncingAt().orElse(null),
                         own.stuckAt().orElse(null),
                         isBeforeGenesis(),
                         haltedAt.isPresent() && halt.roundsFail(),
-                        haltedAt.isPresent() && halt.isDelivered(addresses()),
+                        haltedAt.isPresent() && halt.isDelivered(check.addresses()),
                         progress == Progress.RUNNING && halt.isIdle(set),
                         halt.usual().toMillis(),
                         own.answers()));
     }
 
     private List<Problem> describe() {
-        List<Problem> found = new ArrayList<>();
-        alarms.values().forEach(alarm -> alarm.warning().ifPresent(found::add));
         boolean replaced = serving().isPresent();
-        if (!replaced) {
-            keys.values().forEach(key -> key.warnings().forEach(found::add));
-        }
-        keys.values().forEach(key -> key.claim().ifPresent(found::add));
-        searches.values().forEach(older -> older.warning().ifPresent(found::add));
+        List<Problem> found = new ArrayList<>(check.warnings(replaced));
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
-        boolean fellSilent =
-                keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
+        boolean fellSilent = check.keys().isEmpty()
+                && halt.tip().isPresent()
+                && !node.failures().isEmpty();
         // That line also has the remedy for a node that reports another chain id.
-        boolean mistaken = keys.isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
+        boolean mistaken =
+                check.keys().isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
         // A node that has not connected yet would explain failing RPC in the status, and so hide a wrong certificate.
         ProblemKind kind =
-                node.failsInTls() && signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;
+                node.failsInTls() && check.signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;
         boolean longReplaced = replaced && nanoTime.getAsLong() - replacedNanos > SPARE_PATIENCE_NANOS;
         trouble(longReplaced ? 0 : TOLD_FAILURES)
                 .filter(why -> !fellSilent && !mistaken)
                 .ifPresent(why -> found.add(
                         replaced && kind == ProblemKind.RPC_FAILING
-                                ? ProblemKind.SPARE_RPC_FAILING.seen(
-                                        onlyOwnNodes(),
-                                        Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings))).ofRelay(settings.relays().get(0).relay())
+                                ? ProblemKind.SPARE_RPC_FAILING
+                                        .seen(
+                                                onlyOwnNodes(),
+                                                Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings)))
+                                        .ofRelay(settings.relays().get(0).relay())
                                 : kind.seen(notCompared(why), repair())));
         if (state.hasLaggedLong()) {
             found.add(ProblemKind.COMMIT_CHECK_LAGS.seen(
@@ -784,10 +629,9 @@ final class ChainFollower {
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
             node.failures()
-                    .forEach(why -> found.add(ProblemKind.SPARE_RPC_FAILING
-                            .seen(
-                                    "chain " + chainId + ": one rpc address cannot be read: " + why,
-                                    "Check that node, or remove its address from the chain")));
+                    .forEach(why -> found.add(ProblemKind.SPARE_RPC_FAILING.seen(
+                            "chain " + chainId + ": one rpc address cannot be read: " + why,
+                            "Check that node, or remove its address from the chain")));
         }
         return found.stream().map(problem -> problem.ofChain(chainId)).toList();
     }

@@ -86,28 +86,42 @@ class AggregatedCommitsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void claimedVoteIsReportedWhileTheAddressIsDead(boolean byStandIn) throws IOException {
-try (WatchedChain chain = new WatchedChain(key.publicKey())) {
-FakeNode rpc = chain.node();
-        FakeNode own = chain.node();
-        FakeNode claims = byStandIn ? own : rpc;
-        claims.aggregates();
-        chain.watch(List.of(rpc.uri()), List.of(own.uri()));
-        if (byStandIn) {
+    void claimedVoteIsReportedWhileTheAddressIsDead(boolean byStandIn) throws Exception {
+        try (WatchedChain chain = new WatchedChain(key.publicKey())) {
+            FakeNode rpc = chain.node();
+            FakeNode own = chain.node();
+            FakeNode claims = byStandIn ? own : rpc;
+            claims.aggregates();
+            chain.watch(List.of(rpc.uri()), List.of(own.uri()));
+            long since = chain.state().awaitsConfirmation().orElseThrow();
+            MarkConfirmation confirmation = new MarkConfirmation(
+                    key,
+                    since,
+                    TestRpc.chain(CHAIN, List.of(rpc.uri())),
+                    Witnesses.NONE,
+                    false,
+                    new LedgerCalls(chain.member),
+                    chain.clock,
+                    () -> 0);
+            confirmation.step(since);
+            WatchedChain.reach(103, rpc, own);
+            confirmation.step(since);
+            assertThat(chain.state().doubt()).isEmpty();
+            if (byStandIn) {
+                rpc.fail();
+                IntStream.range(0, 6).forEach(second -> chain.checkAfterASecond());
+            }
+
+            chain.signElsewhere(104, claims);
+            WatchedChain.reach(105, rpc, own);
+            chain.checkAfterASecond();
             rpc.fail();
-            IntStream.range(0, 6).forEach(second -> chain.checkAfterASecond());
+            IntStream.range(0, 20).forEach(second -> chain.checkAfterASecond());
+
+            assertThat(chain.codes()).contains("suspect_vote", "spare_rpc_failing");
+            assertThat(chain.state().mark().height()).isEqualTo(103);
         }
-
-        chain.signElsewhere(WatchedChain.FIRST + 1, claims);
-        WatchedChain.reach(WatchedChain.FIRST + 2, rpc, own);
-        chain.checkAfterASecond();
-        rpc.fail();
-        IntStream.range(0, 20).forEach(second -> chain.checkAfterASecond());
-
-        assertThat(chain.codes()).contains("suspect_vote", "spare_rpc_failing");
-        assertThat(chain.state().mark().height()).isEqualTo(WatchedChain.FIRST - 1);
     }
-}
 
     @Test
     void stoppedSignersLastVoteRaisesTheMarkAndNoAlarm() throws InterruptedException {
