@@ -12,6 +12,7 @@ import org.bouncycastle.util.IPAddress;
  * @param port 0 to 65535
  */
 public record SocketAddressText(String host, int port) {
+    private static final Pattern LOOPBACK_V4 = Pattern.compile("127(\\.[0-9]{1,3}){3}");
     private static final Pattern FORM = Pattern.compile(
             "(?:\\[(?<v6>[0-9A-Fa-f:.]{2,64}(?:%[A-Za-z0-9_.-]{1,32})?)]|(?<host>[A-Za-z0-9_.-]{1,253})):(?<port>[0-9]{1,5})");
 
@@ -61,7 +62,9 @@ public record SocketAddressText(String host, int port) {
 
     /** True for 127.0.0.0/8, {@code ::1} and {@code localhost}; judged by the text, without a name lookup. */
     public static boolean isLoopback(String host) {
-        return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.[0-9]{1,3}){3}");
+        return host.equals("localhost")
+                || host.equals("::1")
+                || LOOPBACK_V4.matcher(host).matches();
     }
 
     /** True for a literal IPv4 or IPv6 address, judged by its form. */

@@ -544,7 +544,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
      * other lock.
      */
     static final class Unanswered {
-        private final int limit;
+        private final AppendWindow window;
         private final Map<Long, Sent> requests = new LinkedHashMap<>();
         private int withEntries;
         private boolean answers;
@@ -558,7 +558,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
         /** @param limit the maximum number of unanswered requests that carry entries */
         Unanswered(int limit) {
-            this.limit = limit;
+            this.window = new AppendWindow(limit);
         }
 
         /**
@@ -566,7 +566,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
          * the follower has answered again.
          */
         synchronized boolean isFull() {
-            return withEntries >= (answers ? limit : 1);
+            return withEntries >= (answers ? window.size() : 1);
         }
 
         synchronized boolean hasEntries() {
@@ -587,6 +587,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             answers = true;
             Optional<Sent> sent = Optional.ofNullable(requests.remove(callId));
             sent.filter(Sent::hasEntries).ifPresent(one -> withEntries--);
+            sent.ifPresent(one ->
+                    window.measured(Duration.ofNanos(one.at().elapsedTime().toLong(TimeUnit.NANOSECONDS))));
             return sent;
         }
 
