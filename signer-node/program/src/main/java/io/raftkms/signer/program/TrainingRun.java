@@ -19,19 +19,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A training run for the JVM, not for operators: makes the home of a single member, starts the member and a relay, lets
- * them sign for a simulated validator node, and stops them. The JVM thus loads the classes that a member, a
+ * A training run for the JVM, not for operators: starts three members and a relay in this process, lets them sign
+ * for a simulated validator node, and moves leadership. The JVM thus loads the classes that a member, a
  * relay and the commands need, and the launcher puts these classes into an archive.
  */
 public final class TrainingRun {
     private static final String CHAIN = "cosmoshub-4";
     private static final String RELAY = "training";
+    private static final List<String> MEMBERS = List.of("a", "b", "c");
     private static final long HEIGHTS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -51,7 +54,7 @@ public final class TrainingRun {
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         new TrainingRun(Path.of(arguments[0]).toAbsolutePath()).run();
-        // StartCommand's hook stops the member.
+        // StartCommand's hooks stop the members.
         System.exit(0);
     }
 
@@ -59,65 +62,70 @@ public final class TrainingRun {
         ProcessCommandLine.run("version");
         ProcessCommandLine.run("--help");
         ProcessCommandLine.run("relay", "--help");
-        command("init", home.toString());
-        command(
-                "softsign",
-                "keygen",
-                home.resolve("secrets/" + CHAIN + "-consensus.key").toString());
+        String member = startMembers();
+
         NodeSettings node =
                 NodeSettings.defaults("training", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CHAIN);
         FirstSignature first = new FirstSignature(observation -> {});
         try (SimulatedValidator validator =
                 new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             InetSocketAddress address = (InetSocketAddress) validator.listen(Duration.ZERO);
-            Path configuration = home.resolve(HomeLayout.CONFIGURATION);
-            List<Integer> ports = FreePorts.take(5);
-            // The member's own link leads nowhere, so that the relay gets the node.
-            configure(configuration, ports);
-            DaemonThreads.start("member", () -> execute("start", "-c", configuration.toString()));
-            enrol(configuration);
-            startRelay(configuration.toString(), address.getPort(), ports.get(4));
+            startRelay(member, address.getPort());
             validator.refreshPublicKey();
             if (validator.publicKey() == null) {
                 throw new IOException("the relay did not answer the node: " + relaySaid);
             }
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
+            // Otherwise a new leader would load these classes from the jars while votes wait.
+            repeat("cluster", "transfer", "-c", member);
             // With the steps that a command takes under sudo. The verdict does not matter.
-            ProcessCommandLine.run("status", "-c", configuration.toString());
-            ProcessCommandLine.run("status", "--json", "-c", configuration.toString());
+            ProcessCommandLine.run("status", "-c", member);
+            ProcessCommandLine.run("status", "--json", "-c", member);
             ProcessCommandLine.run("status", "-c", home.resolve("relay").toString());
         }
     }
 
-    private static void configure(Path configuration, List<Integer> ports) throws IOException {
-        String text = Files.readString(configuration, StandardCharsets.UTF_8)
-                .replace("26670", ports.get(0).toString())
-                .replace("26671", ports.get(1).toString())
-                .replace("26680", ports.get(2).toString())
-                .replace("26658", ports.get(3).toString())
-                .replace("[cluster]\n", "[cluster]\nwarm_up = false\n");
-        Files.writeString(configuration, text, StandardCharsets.UTF_8);
+    /** Returns the first member's configuration file. */
+    private String startMembers() throws IOException {
+        Iterator<Integer> ports = FreePorts.take(3 * MEMBERS.size()).iterator();
+        List<String> init = new ArrayList<>(List.of("cluster", "init", "--out", home.toString()));
+        for (String name : MEMBERS) {
+            init.add("--member=" + name + "=127.0.0.1:" + ports.next() + "," + ports.next() + ",http=" + ports.next());
+        }
+        command(init.toArray(String[]::new));
+        List<Path> files = MEMBERS.stream()
+                .map(name -> home.resolve(name).resolve(HomeLayout.CONFIGURATION))
+                .toList();
+        for (Path file : files) {
+            // The host may be slow or busy.
+            Files.writeString(file, Files.readString(file).replace("profile = \"lan\"", "profile = \"continent\""));
+            DaemonThreads.start("member", () -> execute("start", "-c", file.toString()));
+        }
+        return files.get(0).toString();
     }
 
-    /** The relay also loads the classes with which members call each other. */
-    private void startRelay(String member, int validator, int http) throws IOException {
+    private void startRelay(String member, int validator) throws IOException {
         Path relay = home.resolve("relay");
-        String invitation = command("cluster", "relay", "invite", RELAY, "-c", member);
-        String created = printed("relay init ", invitation, "--out", relay.toString());
-        printed("cluster relay admit ", created, "-c", member);
-        command("chain", "adopt", "--yes", "-c", member);
-        command(
+        String key = home.resolve("consensus.key").toString();
+        command("softsign", "keygen", key);
+        String invitation = repeat("cluster", "relay", "invite", RELAY, "-c", member);
+        String created = command(printed("relay init ", invitation, "--out", relay.toString()));
+        repeat(printed("cluster relay admit ", created, "-c", member));
+        int http = FreePorts.take(1).get(0);
+        // The relay's own port is no node, but a failed read loads the RPC client too.
+        repeat(
                 "chain",
-                "set",
+                "add",
                 CHAIN,
-                "--no-validator",
-                "--no-relay-rpc",
+                "--key",
+                key,
                 "--relay",
-                RELAY + ":" + validator,
+                RELAY + ":" + validator + ",rpc=" + http,
                 "--yes",
                 "-c",
                 member);
+        repeat("state", "init", "--chain-id", CHAIN, "--new-chain", "-c", member);
         Path configuration = relay.resolve("relay.toml");
         String text = Files.readString(configuration, StandardCharsets.UTF_8)
                 .replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:" + http + "\"\n");
@@ -125,29 +133,29 @@ public final class TrainingRun {
         DaemonThreads.start("relay", () -> execute(relaySaid, "relay", "-c", configuration.toString()));
     }
 
-    /** Runs the command that an earlier one has printed, with one more option. */
-    private String printed(String beginning, String output, String option, String value) throws IOException {
+    /** The command that an earlier one has printed, with one more option. */
+    private static String[] printed(String beginning, String output, String option, String value) throws IOException {
         Matcher line = Pattern.compile("raftkms (" + beginning + RELAY + "( --\\S+ \\S+)+)")
                 .matcher(output);
         if (!line.find()) {
             throw new IOException("no command " + beginning + "in: " + output);
         }
-        return command(Stream.concat(Stream.of(line.group(1).split(" ")), Stream.of(option, value))
-                .toArray(String[]::new));
+        return Stream.concat(Stream.of(line.group(1).split(" ")), Stream.of(option, value))
+                .toArray(String[]::new);
     }
 
-    /** Repeats the enrolment until the member has started and leads. */
-    private void enrol(Path configuration) throws IOException {
+    /** Repeats a command until the cluster can carry it out. */
+    private String repeat(String... arguments) throws IOException {
         Poller.Wait wait = Poller.SYSTEM.start(LIMIT, RETRY);
-        String[] enrolment = {"state", "init", "-c", configuration.toString(), "--chain-id", CHAIN, "--new-chain"};
-        StringWriter said = new StringWriter();
-        while (wait.again()) {
-            said = new StringWriter();
-            if (execute(said, enrolment) == 0) {
-                return;
+        while (true) {
+            try {
+                return command(arguments);
+            } catch (IOException failed) {
+                if (!wait.again()) {
+                    throw failed;
+                }
             }
         }
-        throw new IOException("the member did not become the leader within " + LIMIT.toSeconds() + " s: " + said);
     }
 
     private String command(String... arguments) throws IOException {
