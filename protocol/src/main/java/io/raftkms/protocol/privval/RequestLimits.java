@@ -14,7 +14,6 @@ import io.raftkms.protocol.signbytes.Step;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The limits for every request, independent of chain and key (CometBFT {@code spec/consensus/signing.md} and
@@ -154,6 +153,12 @@ public final class RequestLimits {
 
     @SafeVarargs
     private static Optional<String> firstOf(Supplier<Optional<String>>... checks) {
-        return Stream.of(checks).map(Supplier::get).flatMap(Optional::stream).findFirst();
+        for (Supplier<Optional<String>> check : checks) {
+            Optional<String> violation = check.get();
+            if (violation.isPresent()) {
+                return violation;
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -172,13 +172,14 @@ final class MemberGauges {
 
     /** The answers of the status: whether the cluster is healthy, and whether each chain signs and can be read. */
     void ofStatus(Supplier<ClusterReport> status) {
+        Supplier<List<ChainStatus>> chains =
+                metrics.oncePerScrape(() -> status.get().chains());
         metrics.gauge(
                 MetricFamily.CLUSTER_HEALTHY.series(),
                 () -> status.get().health().healthy() ? 1 : 0);
         metrics.gauges(
                 MetricFamily.CHAIN_STATE,
-                readings -> status.get()
-                        .chains()
+                readings -> chains.get()
                         .forEach(chain -> readings.add(
                                 1, chain.chainId(), chain.chainState().word())));
         Map<MetricFamily, Predicate<ChainStatus>> flags = Map.of(
@@ -188,13 +189,12 @@ final class MemberGauges {
                 ChainStatus::waits);
         flags.forEach((family, flag) -> metrics.gauges(
                 family,
-                readings -> status.get().chains().stream()
+                readings -> chains.get().stream()
                         .filter(chain -> chain.chainState().expected())
                         .forEach(chain -> readings.add(flag.test(chain) ? 1 : 0, chain.chainId()))));
         metrics.gauges(MetricFamily.STANDBY_NODES_UNFIT, readings -> {
-            ClusterReport report = status.get();
-            Map<String, Integer> unfit = StandbyNodes.countUnfit(report);
-            report.chains().stream()
+            Map<String, Integer> unfit = StandbyNodes.countUnfit(status.get());
+            chains.get().stream()
                     .filter(chain -> chain.chainState().expected())
                     .forEach(chain -> readings.add(unfit.get(chain.chainId()), chain.chainId()));
         });

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.daemon.authority.MemberSuccession;
 import io.raftkms.signer.daemon.leadership.Handicap;
@@ -14,6 +15,7 @@ import io.raftkms.signer.home.authority.AuthorityChange;
 import io.raftkms.signer.home.authority.AuthorityFile;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The views of the whole cluster that this member shows, and its gauges. */
 record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
@@ -68,8 +70,9 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
         gauges.ofFollowers(cluster.member()::status);
         gauges.ofKeys(cluster.member(), parts.keys()::ids);
         gauges.ofLinks(parts.links().links()::status);
-        gauges.ofStatus(view::recent);
-        gauges.ofTolerance(view::recent);
+        Supplier<ClusterReport> report = startup.metrics().oncePerScrape(view::recent);
+        gauges.ofStatus(report);
+        gauges.ofTolerance(report);
         gauges.ofShares(cluster.member(), cluster.shares().status()::facts);
         gauges.ofDisk(health.disk()::space);
         gauges.ofRaftSpace(() -> RaftSpace.of(cluster.data()), cluster.checks());

@@ -26,9 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -46,6 +49,7 @@ public final class MetricRegistry {
     private final Map<Series, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<MetricFamily, Consumer<GaugeReadings>> changing = new ConcurrentHashMap<>();
     private final PrometheusRegistry exposed = new PrometheusRegistry();
+    private final List<AtomicReference<?>> ofOneScrape = new CopyOnWriteArrayList<>();
     private volatile Set<String> removedChains = Set.of();
 
     /** The times of a summary: every value of the last five minutes, since samples hide the tail, and the sum of all. */
@@ -175,18 +179,27 @@ public final class MetricRegistry {
         changing.put(family, source);
     }
 
+    /** Returns a supplier that asks its source once in each scrape, however many gauges use it. Only gauges may call it. */
+    <T> Supplier<T> oncePerScrape(Supplier<T> source) {
+        AtomicReference<T> value = new AtomicReference<>();
+        ofOneScrape.add(value);
+        return () -> value.updateAndGet(known -> known == null ? source.get() : known);
+    }
+
     /** A constant as the value of a label. */
     static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
     /** The present values in the text format of Prometheus. */
-    public String text() {
+    public synchronized String text() {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
             PrometheusTextFormatWriter.create().write(text, exposed.scrape(), EscapingScheme.DEFAULT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            ofOneScrape.forEach(value -> value.set(null));
         }
         return WHOLE_NUMBER.matcher(text.toString(StandardCharsets.UTF_8)).replaceAll("");
     }

@@ -139,6 +139,11 @@ public final class SignerMetrics implements LinkEvents {
         registry.gauges(family, source);
     }
 
+    /** See {@link MetricRegistry#oncePerScrape}. */
+    public <T> Supplier<T> oncePerScrape(Supplier<T> source) {
+        return registry.oncePerScrape(source);
+    }
+
     /** Records the pauses of this JVM until the result is closed. */
     public CollectorPauses collectorPauses() {
         return new CollectorPauses(registry);

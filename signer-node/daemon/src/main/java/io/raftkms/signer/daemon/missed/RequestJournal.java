@@ -39,7 +39,7 @@ public final class RequestJournal implements SignatureService {
     static final int KEPT = 512;
 
     /** A vote has waited if it took so much longer than the fastest recent ones of its chain, whose device may be slow. */
-    private static final long WAIT_MS = 150;
+    private static final long WAIT_MS = 50;
 
     private final SignatureService signatures;
     private final AtomicLong answered = new AtomicLong();

@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -122,6 +123,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** The chains whose network a member has named since the start. */
     private final Set<String> networksHeard = new HashSet<>();
 
+    /** The results of {@link #fitting} since the last change. Votes wait for this object's lock, so it must be held briefly. */
+    private final Map<ValidatorSettings, List<RelayKey>> fitted = new IdentityHashMap<>();
+
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
     private Consumer<List<RelayChain>> chainsChanged;
@@ -136,6 +140,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private List<SocketAddressText> voters;
     private OptionalLong firstAnswerNanos = OptionalLong.empty();
     private long startedNanos;
+    private boolean keysLearnt;
     private boolean closed;
 
     /**
@@ -180,6 +185,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             List<RelayChain> known,
             Consumer<List<RelayChain>> onChainChange) {
         chains = known;
+        forgetFitted();
         chainsChanged = onChainChange;
         report = own;
         keysChanged = onKeyChange;
@@ -271,6 +277,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         for (SocketAddressText address : List.copyOf(contacts.keySet())) {
             if (!wanted.contains(address)) {
                 contacts.remove(address).channel.close();
+                forgetFitted();
             }
         }
         for (SocketAddressText address : wanted) {
@@ -290,7 +297,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private void ask(Contact contact) {
         byte[] own = AdminJson.bytes(report.get());
         long askedNanos = nanoTime.getAsLong();
-        contact.replied = false;
+
         contact.channel
                 .status(own, firstOutcome.isDone() && !contact.busy ? ANSWER : SLOW_ANSWER)
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
@@ -316,7 +323,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         }
         // To give up on a busy leader would send all requests through a follower, which only adds work.
         boolean late = failure != null && tookNanos >= ANSWER.toNanos();
-        contact.busy = late && contact.replied && contact.answers() && !contact.busy;
+        boolean replies =
+                contact.repliedNanos.stream().anyMatch(at -> nanoTime.getAsLong() - at < ANSWER.toNanos() / 2);
+        contact.busy = late && replies && contact.answers() && !contact.busy;
         if (contact.busy) {
             askAfter(contact, SHORT_PAUSE);
             return;
@@ -329,7 +338,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         if (trouble.isEmpty() && contact.said.isEmpty()) {
             LOG.info("member {} at {} answers", said.member(), contact.address);
         }
+        Optional<ToRelay> before = contact.said;
         contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
+        if (!contact.said.equals(before)) {
+            forgetFitted();
+        }
         if (failure != null) {
             // Former members in relay.toml are not worth a probe.
             contact.trouble.failed(trouble.orElseThrow(), voters.contains(contact.address));
@@ -349,7 +362,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             }
             contact.member = answer.getKey();
             contact.measured(tookNanos);
-            learnKeys();
+            if (!keysLearnt) {
+                learnKeys();
+            }
             learnMembers();
             learnChains();
         }
@@ -408,6 +423,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     /** A link keeps its key while no member names another one, so that a node can start while the cluster is away. */
     private void learnKeys() {
+        fitted.clear();
+        keysLearnt = true;
         boolean changed = false;
         boolean otherNetwork = false;
         for (ValidatorSettings validator : validators) {
@@ -491,6 +508,15 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     /** The keys that a node may mean: the enrolled ones if there are any, else those of the first member that has some. */
     private List<RelayKey> fitting(ValidatorSettings validator) {
+        return fitted.computeIfAbsent(validator, this::findFitting);
+    }
+
+    private void forgetFitted() {
+        fitted.clear();
+        keysLearnt = false;
+    }
+
+    private List<RelayKey> findFitting(ValidatorSettings validator) {
         Optional<String> wanted = wantedKey(validator);
         List<List<RelayKey>> byMember = answering()
                 .map(contact -> contact.keysOn(validator.chainId()).stream()
@@ -692,7 +718,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     }
 
     /** One member, and what it said last. Changes under the lock of the enclosing object. */
-    private static final class Contact implements RelayTarget {
+    private final class Contact implements RelayTarget {
         private final SocketAddressText address;
         private final RelayChannel channel;
         private final MemberTrouble trouble;
@@ -707,8 +733,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         private boolean overtaken;
         private boolean asksRpc;
         private Future<?> next;
-        /** Whether it has replied to a signing request since the latest question began. */
-        private volatile boolean replied;
+        /** When it last replied to a signing request. */
+        private volatile OptionalLong repliedNanos = OptionalLong.empty();
         /** Whether it has one more question to answer before it counts as unreachable. */
         private volatile boolean busy;
 
@@ -726,7 +752,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         @Override
         public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
             CompletableFuture<byte[]> call = channel.sign(request, deadline);
-            CompletableFuture<Void> unused = call.thenRun(() -> replied = true);
+            CompletableFuture<Void> unused = call.thenRun(() -> repliedNanos = OptionalLong.of(nanoTime.getAsLong()));
             return call;
         }
 

@@ -26,9 +26,14 @@ public final class ReadinessLog {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessLog.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
+    /** To judge a chain takes about as long as to sign a vote. So with more chains, some checks judge nothing. */
+    private static final int CHAINS_PER_CHECK = 8;
+
     private final Supplier<ClusterReport> status;
     private final Change<Optional<String>> firstLine = new Change<>(Optional.empty());
     private final Map<String, Change<ChainState>> chains = new HashMap<>();
+
+    private int skipped;
 
     public ReadinessLog(Supplier<ClusterReport> status) {
         this.status = status;
@@ -39,7 +44,12 @@ public final class ReadinessLog {
     }
 
     private void check() {
+        // This also keeps the other members' facts recent.
         ClusterReport report = status.get();
+        if (skipped++ < report.keys().size() / CHAINS_PER_CHECK) {
+            return;
+        }
+        skipped = 0;
         Optional<Problem> unready = report.unready();
         if (firstLine.isNews(unready.map(Problem::headline))) {
             unready.ifPresentOrElse(cause -> LOG.warn("{}", NotReady.line(cause)), () -> LOG.info("READY"));

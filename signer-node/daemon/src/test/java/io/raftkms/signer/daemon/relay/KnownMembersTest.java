@@ -192,10 +192,12 @@ class KnownMembersTest {
 
     private void timeOut(String member, boolean signsMeanwhile) {
         timer.tick();
+        // A reply from before the member froze does not count.
+        assertThat(order()).contains(member);
+        now.addAndGet(TimeUnit.SECONDS.toNanos(5));
         if (signsMeanwhile) {
             assertThat(order()).contains(member);
         }
-        now.addAndGet(TimeUnit.SECONDS.toNanos(5));
         channels.get(member).asked.completeExceptionally(new IOException("no answer in time"));
     }
 
