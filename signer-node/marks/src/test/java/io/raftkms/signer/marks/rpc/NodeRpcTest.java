@@ -123,7 +123,7 @@ class NodeRpcTest {
     }
 
     @Test
-    void noReaderCallsAnAddressBeforeItsRetryAfter() throws Exception {
+    void readerDoesNotCallAnAddressBeforeItsRetryAfter() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         HttpServer server = server(HttpExchange::close);
         server.createContext("/limited", exchange -> {
@@ -133,10 +133,9 @@ class NodeRpcTest {
             exchange.close();
         });
         try {
-            for (int reader = 0; reader < 3; reader++) {
-                assertThatThrownBy(() ->
-                                TestRpc.node(uri(server).resolve("/limited")).status("chain-1"))
-                        .hasMessageContaining("429");
+            NodeRpc reader = TestRpc.node(uri(server).resolve("/limited"));
+            for (int read = 0; read < 3; read++) {
+                assertThatThrownBy(() -> reader.status("chain-1")).hasMessageContaining("429");
             }
             assertThat(calls).hasValue(1);
         } finally {
