@@ -83,7 +83,7 @@ public final class RpcProbe implements ChainProbe {
     private final Once<Evidence<NodeStatus>> status = new Once<>();
     private final Once<ChainRpc> answering = new Once<>();
     private final Once<Evidence<ValidatorSet>> validators = new Once<>();
-    private final NavigableMap<HeightRoundStep, Evidence<Signature>> searches = new TreeMap<>();
+    private final NavigableMap<HeightRoundStep, Searched> searches = new TreeMap<>();
     private final Once<OpenVotes> openVotes = new Once<>();
     private final Once<OpenVotes> laterVotes = new Once<>();
     private final Once<Evidence<ValidatorSet>> openValidators = new Once<>();
@@ -197,6 +197,18 @@ public final class RpcProbe implements ChainProbe {
 
     @Override
     public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
+        return searchAbove(mark).highest();
+    }
+
+    @Override
+    public boolean hasSearchedFrom(long block, HeightRoundStep mark) {
+        return searchAbove(mark).earliest() <= block;
+    }
+
+    /** @param earliest the oldest block of the trusted nodes that have finished their search */
+    private record Searched(Evidence<Signature> highest, long earliest) {}
+
+    private Searched searchAbove(HeightRoundStep mark) {
         // A search above a lower mark answers this question too.
         return searches.computeIfAbsent(Objects.requireNonNullElse(searches.floorKey(mark), mark), first -> {
             Instant readAt = clock.instant();
@@ -208,9 +220,18 @@ public final class RpcProbe implements ChainProbe {
             Optional<Signature> highest = answers.stream()
                     .flatMap(answer -> answer.getValue().found().stream())
                     .max(Comparator.comparing(Signature::at).thenComparing(found -> !found.onlyClaimed()));
-            return highest.isPresent() || ofTrusted.stream().anyMatch(Evidence.Absent.class::isInstance)
-                    ? Evidence.of(highest, readAt)
-                    : unreadable(ofTrusted.stream(), readAt);
+            long earliest = answers.stream()
+                    .filter(answer -> answer.getKey().trusted
+                            && answer.getValue().trouble().isEmpty())
+                    .flatMap(answer -> answer.getKey().status().found().stream())
+                    .mapToLong(NodeStatus::earliest)
+                    .min()
+                    .orElse(Long.MAX_VALUE);
+            return new Searched(
+                    highest.isPresent() || ofTrusted.stream().anyMatch(Evidence.Absent.class::isInstance)
+                            ? Evidence.of(highest, readAt)
+                            : unreadable(ofTrusted.stream(), readAt),
+                    earliest);
         });
     }
 

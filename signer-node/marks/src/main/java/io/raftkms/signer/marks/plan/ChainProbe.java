@@ -37,6 +37,9 @@ public interface ChainProbe {
      */
     Evidence<Signature> signatureAbove(HeightRoundStep mark);
 
+    /** Whether a trusted node that still has this block has finished the search of {@link #signatureAbove}. */
+    boolean hasSearchedFrom(long block, HeightRoundStep mark);
+
     /** The key's last votes at the height that is being decided, as each known node shows them. */
     OpenVotes openVotes();
 

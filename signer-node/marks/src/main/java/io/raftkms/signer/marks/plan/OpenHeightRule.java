@@ -70,12 +70,7 @@ final class OpenHeightRule {
                 .flatMap(Optional::stream)
                 .anyMatch(vote -> vote.compareTo(known) > 0);
         long firstUnknown = OpenVotes.heightAfter(known);
-        boolean searched = commits.trouble().isEmpty()
-                && chain.status()
-                        .found()
-                        .filter(node -> node.earliest() <= firstUnknown)
-                        .isPresent();
-        boolean skipsUnreadBlocks = firstUnknown < open && !searched;
+        boolean skipsUnreadBlocks = firstUnknown < open && !chain.hasSearchedFrom(firstUnknown, known);
         if (refuted || skipsUnreadBlocks) {
             return Optional.empty();
         }

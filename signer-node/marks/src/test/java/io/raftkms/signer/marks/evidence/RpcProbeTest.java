@@ -53,6 +53,27 @@ class RpcProbeTest {
     }
 
     @Test
+    void prunedNodeDoesNotStandInForAnArchiveNodeWhoseSearchFails() throws IOException {
+        KeyId searched = new KeyId("chain-1", key.publicKey());
+        String address = ConsensusAddress.of(key.publicKey()).hex();
+        HeightRoundStep mark = HeightRoundStep.endOf(50);
+        try (FakeNode archive = new FakeNode("chain-1", address);
+                FakeNode pruned = new FakeNode("chain-1", address)) {
+            archive.haltsAfter(100);
+            pruned.haltsAfter(100);
+            pruned.keepsFrom(90);
+            RpcAddresses both = RpcAddresses.parse(
+                    List.of(archive.uri().toString(), pruned.uri().toString()), null);
+            assertThat(RpcProbe.of(searched, both, Clock.systemUTC()).hasSearchedFrom(51, mark))
+                    .isTrue();
+
+            archive.fail("/commit");
+            assertThat(RpcProbe.of(searched, both, Clock.systemUTC()).hasSearchedFrom(51, mark))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void signatureThatOneOfSeveralNodesHasRefuses() {
         silent.fail();
 

@@ -77,6 +77,11 @@ final class ScriptedChain implements ChainProbe {
     }
 
     @Override
+    public boolean hasSearchedFrom(long block, HeightRoundStep mark) {
+        return !unreadable && earliest <= block;
+    }
+
+    @Override
     public OpenVotes openVotes() {
         if (!hasRpc) {
             return new OpenVotes(List.of(), List.of(), OptionalLong.empty(), readAt);
