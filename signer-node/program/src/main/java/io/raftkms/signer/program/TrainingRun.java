@@ -37,6 +37,7 @@ public final class TrainingRun {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
     private static final long HEIGHTS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration TRANSFER = Duration.ofSeconds(15);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Environment environment = Environment.ofProcess();
@@ -78,7 +79,8 @@ public final class TrainingRun {
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
             // Otherwise a new leader would load these classes from the jars while votes wait.
-            repeat("cluster", "transfer", "-c", member);
+            // On a slow disk no member may take over, and the archive is still useful.
+            Poller.SYSTEM.start(TRANSFER, RETRY).until(() -> execute("cluster", "transfer", "-c", member) == 0);
             // With the steps that a command takes under sudo. The verdict does not matter.
             ProcessCommandLine.run("status", "-c", member);
             ProcessCommandLine.run("status", "--json", "-c", member);
@@ -98,8 +100,11 @@ public final class TrainingRun {
                 .map(name -> home.resolve(name).resolve(HomeLayout.CONFIGURATION))
                 .toList();
         for (Path file : files) {
-            // The host may be slow or busy.
-            Files.writeString(file, Files.readString(file).replace("profile = \"lan\"", "profile = \"continent\""));
+            // The host may be slow, busy or short of temporary space.
+            Files.writeString(
+                    file,
+                    Files.readString(file).replace("profile = \"lan\"", "profile = \"continent\"")
+                            + "\n[disk]\nfloor_free_mb = 0\n");
             DaemonThreads.start("member", () -> execute("start", "-c", file.toString()));
         }
         return files.get(0).toString();
