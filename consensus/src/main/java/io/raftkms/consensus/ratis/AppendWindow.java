@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class AppendWindow {
-    /** The window grows by one request for each such part of the round trip, so an entry waits about this long at most. */
+    /** The window grows by one request for each such part of the round trip. An entry may also wait for an earlier fsync. */
     static final Duration STEP = Duration.ofMillis(3);
 
     /** The shortest of so many round trips counts as the distance. Heartbeats alone make them in a few seconds. */

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * guess: if a leader died with a wrong guess, the chain would halt. The share comes from the {@link CommitWatch}, and the
  * last one is kept while RPC fails.
  */
+@NullMarked
 public final class VotingShare implements VotingPower {
 
     /** A little less, because the shares of several keys are rounded. */

@@ -41,6 +41,9 @@ public final class RequestJournal implements SignatureService {
     /** A vote has waited if it took so much longer than the fastest recent ones of its chain, whose device may be slow. */
     private static final long WAIT_MS = 50;
 
+    /** A refusal or a repeated vote needs no commit, so its time says nothing about the distance to the majority. */
+    private static final long INSTANT_MS = 5;
+
     private final SignatureService signatures;
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong waited = new AtomicLong();
@@ -131,7 +134,8 @@ public final class RequestJournal implements SignatureService {
     }
 
     private void countWait(Ring ring, long tookMs) {
-        long fastestMs = ring.fastestMs.updateAndGet(before -> Math.min(before + 1, tookMs));
+        long fastestMs =
+                ring.fastestMs.updateAndGet(before -> tookMs <= INSTANT_MS ? before : Math.min(before + 1, tookMs));
         answered.incrementAndGet();
         waited.addAndGet(tookMs - fastestMs > WAIT_MS ? 1 : 0);
     }

@@ -29,6 +29,8 @@ public final class ReadinessLog {
     /** To judge a chain takes about as long as to sign a vote. So with more chains, some checks judge nothing. */
     private static final int CHAINS_PER_CHECK = 8;
 
+    private static final int MOST_SKIPPED = 7;
+
     private final Supplier<ClusterReport> status;
     private final Change<Optional<String>> firstLine = new Change<>(Optional.empty());
     private final Map<String, Change<ChainState>> chains = new HashMap<>();
@@ -46,7 +48,8 @@ public final class ReadinessLog {
     private void check() {
         // This also keeps the other members' facts recent.
         ClusterReport report = status.get();
-        if (skipped++ < report.keys().size() / CHAINS_PER_CHECK) {
+        if (firstLine.isTold()
+                && skipped++ < Math.min(MOST_SKIPPED, report.keys().size() / CHAINS_PER_CHECK)) {
             return;
         }
         skipped = 0;
@@ -85,6 +88,10 @@ public final class ReadinessLog {
         Change(T usual) {
             last = usual;
             told = usual;
+        }
+
+        boolean isTold() {
+            return last.equals(told);
         }
 
         /** True once for each new value that has lasted for two checks. */

@@ -52,6 +52,16 @@ class RequestJournalTest {
         assertThat(journal.votesWait()).isFalse();
     }
 
+    @Test
+    void instantAnswerDoesNotTurnDistanceIntoOverload() {
+        answer(100, 100);
+        answer(1, 1);
+        journal.votesWait();
+
+        answer(10, 100);
+        assertThat(journal.votesWait()).isFalse();
+    }
+
     private void answer(int requests, long millis) {
         for (int height = 1; height <= requests; height++) {
             var open = journal.sign(
