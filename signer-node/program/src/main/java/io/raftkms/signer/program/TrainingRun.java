@@ -105,7 +105,14 @@ public final class TrainingRun {
                     file,
                     Files.readString(file).replace("profile = \"lan\"", "profile = \"continent\"")
                             + "\n[disk]\nfloor_free_mb = 0\n");
-            DaemonThreads.start("member", () -> execute("start", "-c", file.toString()));
+            StringWriter said = new StringWriter();
+            Thread member = DaemonThreads.start("member", () -> execute(said, "start", "-c", file.toString()));
+            // One at a time, because a start sets up the process's logging and its filter for deserialization.
+            Path socket = file.resolveSibling("data/admin.sock");
+            Poller.SYSTEM.start(LIMIT).until(() -> Files.exists(socket) || !member.isAlive());
+            if (!Files.exists(socket)) {
+                throw new IOException("the member of " + file + " did not start: " + said);
+            }
         }
         return files.get(0).toString();
     }
