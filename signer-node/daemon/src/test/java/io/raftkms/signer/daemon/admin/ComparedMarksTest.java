@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.Step;
@@ -70,7 +71,9 @@ class ComparedMarksTest {
         assertThat(commands.enrol(new EnrolRequest(CHAIN, null, null, 90L, null, null))
                         .join()
                         .note())
-                .isNull();
+                .doesNotContain("could not check");
+        // No commit shows a prevote, so only the chain's next blocks open the heights above a typed mark.
+        assertThat(member.ledger().keys().get(0).doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
+import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -71,7 +72,12 @@ class PlanningTest {
 
     @Test
     void markOfTheLastSignatureIsEnough() {
-        assertPasses(firstMark(new HeightRoundStep(LAST, 0, Step.PRECOMMIT)));
+        Planned planned =
+                plan(firstMark(new HeightRoundStep(LAST, 0, Step.PRECOMMIT))).join();
+        // The key may have prevoted since, so it is enrolled without trust.
+        assertThat(((Plan.Submit) planned.plan()).commands())
+                .hasExactlyElementsOfTypes(Command.Enrol.class, Command.Resume.class);
+        assertThat(planned.unchecked().orElseThrow()).doesNotContain("could not check");
         assertRefused(plan(firstMark(new HeightRoundStep(LAST, 0, Step.PREVOTE))));
         assertThat(member.submitted).isEmpty();
     }
