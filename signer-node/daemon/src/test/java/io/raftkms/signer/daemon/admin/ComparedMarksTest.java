@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
@@ -67,6 +69,7 @@ class ComparedMarksTest {
         assertRefused(commands.enrol(new EnrolRequest(CHAIN, null, null, 50L, null, null)));
         assertRefused(commands.importState(file(false)));
         assertThat(member.submitted).isEmpty();
+        member.submit(new Command.FinalizeUpgrade(KnownVersions.newest())).join();
 
         assertThat(commands.enrol(new EnrolRequest(CHAIN, null, null, 90L, null, null))
                         .join()
