@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param cause the word of a {@link MissCause}
  * @param reasons the words of the {@link MissReason}s, in the order in which they occurred
  * @param code why a request was refused or left unanswered, or why the link failed
+ * @param part who was slow or failed, such as {@code member b} or {@code relay val-1}; absent if that is unknown
  * @param seen absent if it was left out to save space
  */
 @NullMarked
@@ -30,6 +31,7 @@ public record Miss(
         String cause,
         List<String> reasons,
         @Nullable String code,
+        @Nullable String part,
         @Nullable Seen seen) {
     public static final String BLOCK = "block";
     public static final String PROPOSAL = "proposal";
@@ -39,6 +41,19 @@ public record Miss(
         Objects.requireNonNull(kind);
         Objects.requireNonNull(cause);
         reasons = List.copyOf(reasons);
+    }
+
+    /** Without a part. */
+    public Miss(
+            String kind,
+            long from,
+            long to,
+            @Nullable String time,
+            String cause,
+            List<String> reasons,
+            @Nullable String code,
+            @Nullable Seen seen) {
+        this(kind, from, to, time, cause, reasons, code, null, seen);
     }
 
     /**
@@ -87,7 +102,8 @@ public record Miss(
         List<String> all = Stream.concat(reasons.stream(), next.reasons.stream())
                 .distinct()
                 .toList();
-        return new Miss(kind, from, next.to, time, cause, all, code == null ? next.code : code, seen);
+        String firstPart = part == null ? next.part : part;
+        return new Miss(kind, from, next.to, time, cause, all, code == null ? next.code : code, firstPart, seen);
     }
 
     /** The part within these heights, if there is one. */
@@ -101,21 +117,23 @@ public record Miss(
                         cause,
                         reasons,
                         code,
+                        part,
                         keepsFirst ? seen : null))
-                .filter(part -> part.from <= part.to);
+                .filter(rest -> rest.from <= rest.to);
     }
 
     public Miss withoutDetails() {
-        return new Miss(kind, from, to, time, cause, reasons, code, null);
+        return new Miss(kind, from, to, time, cause, reasons, code, part, null);
     }
 
     public String heights() {
         return from == to ? String.valueOf(from) : from + " to " + to;
     }
 
-    /** The reasons and the code, for people. */
+    /** The reasons, the part and the code, for people. */
     public String explanation() {
         return reasons.stream().map(MissReason::textOf).collect(Collectors.joining("; "))
+                + (part == null ? "" : " (" + part + ")")
                 + (code == null ? "" : " [" + code + "]");
     }
 }

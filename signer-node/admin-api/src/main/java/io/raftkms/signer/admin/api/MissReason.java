@@ -17,11 +17,17 @@ public enum MissReason {
     NO_LEADER(MissCause.CLUSTER, "the cluster had no leader"),
     MEMBER_SILENT(MissCause.CLUSTER, "the node waited for a member that did not respond"),
     SLOW(MissCause.CLUSTER, "the cluster answered too slowly"),
+    SLOW_REPLICATION(MissCause.CLUSTER, "the leader waited for the other members"),
+    SLOW_DISK(MissCause.CLUSTER, "a disk was slow"),
+    SLOW_KEY(MissCause.CLUSTER, "the key signed slowly"),
     REFUSED(MissCause.CLUSTER, "the cluster refused to sign"),
     SIGNED_IN_TIME(MissCause.NOT_INCLUDED, "the cluster signed in time"),
+    OTHERS_MISSED(MissCause.NOT_INCLUDED, "other validators missed the block too, so there is nothing to repair"),
+    LEFT_OUT(MissCause.NOT_INCLUDED, "the next proposer often leaves votes out, so there is nothing to repair"),
     /** Takes the cause for which the node had to wait. */
     CATCHING_UP(MissCause.UNKNOWN, "the node was catching up after waiting for its signer"),
     NODE_UNREACHABLE(MissCause.UNKNOWN, "either the node or the network to it did not respond"),
+    NODE_OR_NETWORK(MissCause.UNKNOWN, "either the node or its connection to the members was slow"),
     NOT_OBSERVED(MissCause.UNKNOWN, "the members that answered had not observed enough"),
     NOT_READ(MissCause.UNKNOWN, "no member has a record of these blocks");
 
