@@ -160,7 +160,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: the cluster cannot read the chain's RPC, so missed blocks and a second signer go unnoticed. Run `sudo raftkms status` to see the error, and how to fix RPC."
+          summary: "{{ $labels.chain }}: the cluster cannot read the chain's RPC, so missed blocks and a second signer can go unnoticed. Run `sudo raftkms status` to see the error, and how to fix RPC."
 
       # A node that is catching up requests old positions and is refused, but only briefly.
       - alert: RaftkmsVotesRefused

@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.StandbyNodes;
 import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.daemon.PeriodicCheck;
@@ -42,6 +43,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
@@ -170,6 +172,17 @@ final class MemberGauges {
         return last;
     }
 
+    /** The warning names a relay if all of a chain's addresses fail, so that only the validator's own node is read. */
+    private static List<String> chainsWithStandIn(ClusterReport status) {
+        return status.answering().stream()
+                .flatMap(member -> Stream.ofNullable(member.facts().problems()).flatMap(List::stream))
+                .filter(problem -> ProblemKind.SPARE_RPC_FAILING.word().equals(problem.code()))
+                .flatMap(problem -> Stream.ofNullable(problem.subject()))
+                .filter(subject -> subject.relay() != null)
+                .flatMap(subject -> Stream.ofNullable(subject.chain()))
+                .toList();
+    }
+
     /** The answers of the status: whether the cluster is healthy, and whether each chain signs and can be read. */
     void ofStatus(Supplier<ClusterReport> status) {
         Supplier<List<ChainStatus>> chains =
@@ -182,9 +195,10 @@ final class MemberGauges {
                 readings -> chains.get()
                         .forEach(chain -> readings.add(
                                 1, chain.chainId(), chain.chainState().word())));
+        Supplier<List<String>> withStandIn = metrics.oncePerScrape(() -> chainsWithStandIn(status.get()));
         Map<MetricFamily, Predicate<ChainStatus>> flags = Map.of(
                 MetricFamily.CHAIN_RPC_FAILING,
-                chain -> chain.rpcTrouble() != null,
+                chain -> chain.rpcTrouble() != null || withStandIn.get().contains(chain.chainId()),
                 MetricFamily.CHAIN_WAITING,
                 ChainStatus::waits);
         flags.forEach((family, flag) -> metrics.gauges(

@@ -18,8 +18,8 @@ public enum MetricFamily {
     CHAIN_RPC_FAILING(
             MetricType.GAUGE,
             "raftkms_chain_rpc_failing",
-            "1 if the leader cannot read the chain's commits through RPC. The value is 0 if RPC works or is turned off,"
-                    + " and while the node is catching up or waits for genesis",
+            "1 if the leader cannot read the chain's commits through RPC, even if your own node stands in. The value"
+                    + " is 0 if RPC works or is turned off, and while the node is catching up or waits for genesis",
             "chain"),
     CHAIN_WAITING(
             MetricType.GAUGE,

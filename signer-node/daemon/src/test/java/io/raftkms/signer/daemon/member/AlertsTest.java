@@ -345,6 +345,24 @@ class AlertsTest {
     }
 
     @Test
+    void rpcAlertFiresOnlyWhileTheOwnNodeStandsIn() throws Exception {
+        cluster.hasRelay = true;
+        cluster.enrol();
+        cluster.run(Duration.ofMinutes(1));
+        cluster.node.fail();
+        cluster.run(LIMIT);
+
+        assertThat(cluster.line().rpcTrouble()).isNull();
+        assertRules(firing("RaftkmsRpcFailing"));
+
+        cluster.rpc.add(cluster.secondNode.uri());
+        cluster.run(Duration.ofMinutes(2));
+
+        assertThat(cluster.warnings()).as("about one of two addresses").hasSize(1);
+        assertRules("raftkms_chain_rpc_failing == bool 0");
+    }
+
+    @Test
     void dashboardShowsTheShareOfMissedBlocks() throws Exception {
         cluster.enrol();
         cluster.votes = height -> height % 3 == 0 ? Vote.LATE : Vote.IN_TIME;

@@ -11,6 +11,9 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ChainFacts;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -24,10 +27,12 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.daemon.TestParts;
+import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.InlineWatch;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.marks.rpc.LoopbackRpc;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -82,6 +87,9 @@ final class ScrapedCluster implements AutoCloseable {
     /** The network whose requests the link has seen, if it is not the configured one. */
     String shownNetwork;
 
+    /** Whether {@link #secondNode} is read through a relay. */
+    boolean hasRelay;
+
     boolean hasStandby;
     boolean nodesAdvance = true;
     boolean led = true;
@@ -109,7 +117,14 @@ final class ScrapedCluster implements AutoCloseable {
         }
         member.lead(1);
         member.commitAtOnce();
-        watch = InlineWatch.of(member, TestParts.readers(this::chains), metrics, () -> now.toNanos(), clock);
+        ChainDefinition relayed = new ChainDraft(CHAIN, key.publicKey().hex(), null)
+                .relays(List.of(new RelayNode("host", 1, secondNode.uri().getPort())))
+                .definition();
+        ChainReaders readers = new ChainReaders(
+                this::chains,
+                id -> hasRelay ? Optional.of(relayed) : Optional.empty(),
+                (relay, id, question, limit) -> LoopbackRpc.read(id, relay.port(), question));
+        watch = InlineWatch.of(member, readers, metrics, () -> now.toNanos(), clock);
         MemberGauges gauges = new MemberGauges(metrics);
         gauges.ofMember(member);
         gauges.ofStatus(() -> scraped);
@@ -253,6 +268,7 @@ final class ScrapedCluster implements AutoCloseable {
                 .follows("a")
                 .configuration("/a/raftkms.toml")
                 .chains(chains)
+                .problems(hasRelay ? watch.warnings() : List.of())
                 .build();
         List<ClusterReport.Member> members = List.of(new ClusterReport.Member(
                 "a", "0a", "10.0.0.1:26670", led ? "leader" : "follower", true, 7L, null, facts, false));
