@@ -161,7 +161,8 @@ final class WatchedWorld {
                 (series, count) -> {},
                 () -> TimeUnit.MILLISECONDS.toNanos(time.millis()),
                 time.withZone(ZoneOffset.UTC),
-                Runnable::run);
+                Runnable::run,
+                () -> false);
     }
 
     private ClusterMember member() {

@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
@@ -23,6 +24,9 @@ final class Attendance {
     static final int IN_A_ROW = 3;
     static final int WINDOW = 100;
 
+    /** Every node gets a block too late now and then. */
+    private static final int NIL_IN_A_ROW = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
 
     private enum Vote {
@@ -36,6 +40,7 @@ final class Attendance {
     private final Deque<Vote> window = new ArrayDeque<>();
     private long missedInARow;
     private long lateInARow;
+    private long nilInARow;
     private long upTo;
     /** As last seen, also while the set cannot be read. */
     private boolean outside;
@@ -53,6 +58,7 @@ final class Attendance {
      */
     boolean add(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
         boolean present = commit.signers().contains(address);
+        nilInARow = ReadBlock.markOf(commit, address, outside) == BlockMark.NIL ? nilInARow + 1 : 0;
         boolean wasOutside = outside;
         outside = !present && set.map(known -> !known.contains(address)).orElse(outside);
         if (outside != wasOutside) {
@@ -99,6 +105,7 @@ final class Attendance {
     /** Begins anew, when this member stops or begins to read commits. */
     void forget() {
         endRow();
+        nilInARow = 0;
         window.clear();
         outside = false;
     }
@@ -113,6 +120,17 @@ final class Attendance {
                         + ", lack the vote of " + address,
                 "To see why, run: ",
                 Remedy.run("chain missed").with(chainId).asOptional()));
+    }
+
+    /** A problem while the key precommits nil for blocks that the chain commits. Most chains count such a vote as present. */
+    Optional<Problem> nilWarning() {
+        return nilInARow < NIL_IN_A_ROW
+                ? Optional.empty()
+                : Optional.of(ProblemKind.NIL_VOTES.seen(
+                        "the node of " + chainId + " voted for nil instead of the block in the last " + nilInARow
+                                + " commits",
+                        "Either the node rejects the blocks, or it gets them too late. Look for an invalid block in the"
+                                + " node's log, and check its peers, clock and load"));
     }
 
     /** @param set the present validators, if they are known */

@@ -3,13 +3,11 @@ package io.raftkms.signer.daemon.chain;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
-import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.marks.rpc.Commit;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -63,27 +60,24 @@ final class BlockHistory {
         if (keys.isEmpty()) {
             return;
         }
+        Map<KeyId, BlockMark> ofKeys = new TreeMap<>();
+        keys.forEach(key -> ofKeys.put(key.key(), mark(commit, key)));
         // A rotation seals the old key before the commits of its last blocks are read.
-        Stream<BlockMark> ofOldKeys = sealed.stream()
-                .filter(key -> commit.height() <= key.mark().height())
-                .flatMap(key ->
-                        vote(commit, ConsensusAddress.of(key.key().publicKey()).hex()).stream());
-        BlockMark mark = Stream.concat(ofOldKeys, keys.stream().map(key -> mark(commit, key)))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
+        for (KeyState old : sealed) {
+            String address = ReadBlock.address(old.key());
+            if (commit.height() <= old.mark().height() && commit.signers().contains(address)) {
+                ofKeys.put(old.key(), ReadBlock.markOf(commit, address, false));
+            }
+        }
+        ReadBlock block = ReadBlock.of(commit, ofKeys);
         if (!marks.isEmpty() && commit.height() <= marks.lastKey() - BlockStrip.LENGTH) {
             // The higher blocks were those of an earlier chain, or of a node that was wrong.
             marks.clear();
         }
-        marks.put(commit.height(), mark);
+        marks.put(commit.height(), block.mark());
         marks.headMap(marks.lastKey() - BlockStrip.LENGTH, true).clear();
         readNanos = nanoTime.getAsLong();
-        Optional<KeyId> absent = keys.stream()
-                .filter(key -> mark(commit, key) == BlockMark.MISSED)
-                .map(WatchedKey::key)
-                .findFirst();
-        untaken.addLast(ReadBlock.of(
-                commit, mark, absent, keys.stream().map(WatchedKey::address).toList()));
+        untaken.addLast(block);
         if (untaken.size() > BlockStrip.LENGTH) {
             untaken.removeFirst();
         }
@@ -97,21 +91,8 @@ final class BlockHistory {
     }
 
     private static BlockMark mark(Commit commit, WatchedKey key) {
-        BlockMark mark = mark(commit, key.address(), key.isOutsideTheSet());
+        BlockMark mark = ReadBlock.markOf(commit, key.address(), key.isOutsideTheSet());
         return mark == BlockMark.SIGNED && key.hasProposed(commit) ? BlockMark.PROPOSED : mark;
-    }
-
-    /** An unfinished commit does not show that a vote is missing. */
-    static BlockMark mark(Commit commit, String address, boolean outsideTheSet) {
-        BlockMark absent = outsideTheSet ? BlockMark.OUTSIDE : BlockMark.MISSED;
-        return vote(commit, address).orElse(commit.isFinal() ? absent : BlockMark.NOT_SEEN);
-    }
-
-    /** Empty if the commit has no precommit of this address. */
-    private static Optional<BlockMark> vote(Commit commit, String address) {
-        return Optional.ofNullable(commit.precommits().get(address))
-                .map(readable -> readable.map(vote -> vote.blockId().isNil() ? BlockMark.NIL : BlockMark.SIGNED)
-                        .orElse(BlockMark.NOT_SEEN));
     }
 
     /** Empty until a commit has been read. */

@@ -8,7 +8,6 @@ import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.ProblemKind;
-import io.raftkms.signer.daemon.chain.CommitWatch.CommitCounts;
 import io.raftkms.signer.daemon.chain.FollowerState.Mode;
 import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
 import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
@@ -32,8 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,10 +78,9 @@ final class ChainFollower {
 
     private final String chainId;
     private final RpcSources settings;
-    private final LedgerCalls ledger;
+    private final Shared shared;
     private final LedgerNotes notes;
     private final VoteCheck check;
-    private final CommitCounts counts;
     private final BlockHistory history;
     private final ChainRpc node;
     private final Witnesses witnesses;
@@ -89,7 +90,6 @@ final class ChainFollower {
     private final Clock clock;
     private final RetryPause retry;
     private final FollowerState state;
-    private final ReadBudget budget;
     private final boolean trusted;
     private final Optional<ChainFollower> standIn;
 
@@ -118,25 +118,16 @@ final class ChainFollower {
     private long replacedNanos;
 
     private volatile List<Problem> warnings = List.of();
-    private volatile Optional<Seen> seen = Optional.empty();
+    /** The result of the last check, from which any thread can make an observation with the block's present age. */
+    private volatile Optional<Supplier<ChainObservation>> seen = Optional.empty();
 
-    /** The result of the last check, from which any thread can make an observation. */
-    private record Seen(
-            Optional<Tip> tip,
-            Progress progress,
-            Optional<Long> haltedAt,
-            boolean corroborated,
-            Optional<String> trouble,
-            List<KeyObservation> keys,
-            NodeFacts nodes) {}
-
-    /** What the followers of all chains share. */
+    /** What the followers of all chains share. {@code counts} is {@code raftkms_commits_total} by chain and result. */
     record Shared(
             ChainReaders readers,
             Executor threads,
             ReadBudget budget,
             LedgerCalls ledger,
-            CommitCounts counts,
+            BiFunction<String, CommitResult, LongAdder> counts,
             LongSupplier nanoTime,
             Clock clock) {}
 
@@ -147,10 +138,8 @@ final class ChainFollower {
         this.trusted = trusted;
         this.nanoTime = shared.nanoTime();
         this.clock = shared.clock();
-        this.ledger = shared.ledger();
-        this.counts = shared.counts();
-        this.budget = shared.budget();
-        this.notes = new LedgerNotes(chainId, ledger);
+        this.shared = shared;
+        this.notes = new LedgerNotes(chainId, shared.ledger());
         this.check = new VoteCheck(settings, notes, history, shared, trusted);
         this.history = history;
         this.node = shared.readers().reader(settings, NodeRpc.CALL);
@@ -165,7 +154,10 @@ final class ChainFollower {
         this.halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         this.validators = new ChainValidators(node, nanoTime);
 
-        counts.show(chainId);
+        // Every result exists from the beginning, so that an alert can distinguish 0 from a missing series.
+        for (CommitResult result : CommitResult.values()) {
+            shared.counts().apply(chainId, result).add(0);
+        }
     }
 
     RpcSources settings() {
@@ -181,7 +173,7 @@ final class ChainFollower {
     /** The stand-in, while it is needed and works. */
     private Optional<ChainFollower> serving() {
         return standIn.filter(other -> needsStandIn
-                && other.seen.filter(last -> last.trouble().isEmpty()).isPresent());
+                && other.ownObservation().filter(last -> last.trouble() == null).isPresent());
     }
 
     /** For the chain's recorder alone. */
@@ -208,23 +200,7 @@ final class ChainFollower {
     }
 
     Optional<ChainObservation> ownObservation() {
-        return seen.map(last -> {
-            boolean halted = last.progress() == Progress.HALTED;
-            boolean known = halted || last.progress() == Progress.RUNNING;
-            return new ChainObservation(
-                    chainId,
-                    last.tip().map(Tip::height).orElse(null),
-                    last.tip()
-                            .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
-                            .orElse(null),
-                    known ? halted : null,
-                    last.haltedAt().orElse(null),
-                    last.corroborated(),
-                    last.trouble().orElse(null),
-                    last.keys(),
-                    last.trouble().flatMap(why -> otherChain()).orElse(null),
-                    last.nodes());
-        });
+        return seen.map(Supplier::get);
     }
 
     /**
@@ -328,7 +304,7 @@ final class ChainFollower {
         if (state.is(Mode.FOLLOWING)) {
             return;
         }
-        if (mustLook || state.is(Mode.FAILING) || budget.take(1) > 0) {
+        if (mustLook || state.is(Mode.FAILING) || shared.budget().take(1) > 0) {
             poll(mustLook);
             worked();
         } else {
@@ -433,7 +409,7 @@ final class ChainFollower {
     private boolean compareUpTo(long newest) throws IOException, InterruptedException {
         // The commit of the newest block may still grow.
         long wanted = Math.min(newest - next, AT_ONCE);
-        long end = next + budget.take(wanted);
+        long end = next + shared.budget().take(wanted);
         long began = nanoTime.getAsLong();
         if (end < next + wanted) {
             state.denied();
@@ -487,7 +463,7 @@ final class ChainFollower {
             boolean tells = commit.isFinal() || commit.signers().contains(key.address());
             if (!tells || key.count(commit, one.getValue(), validators.set())) {
                 if (one.getValue() != CommitResult.FOREIGN && serving().isEmpty()) {
-                    counts.add(chainId, one.getValue());
+                    shared.counts().apply(chainId, one.getValue()).increment();
                 }
                 settled &= one.getValue() == CommitResult.IN_TIME || one.getValue() == CommitResult.FOREIGN;
             }
@@ -572,27 +548,36 @@ final class ChainFollower {
         return "chain " + chainId + ": cannot check commits: " + why;
     }
 
-    private Seen see() {
+    private Supplier<ChainObservation> see() {
         Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
         Optional<ValidatorSet> set = presentValidators().filter(known -> trouble.isEmpty());
         Progress progress = trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN;
         Optional<Long> haltedAt = progress == Progress.HALTED ? Optional.of(halt.waitsAt()) : Optional.empty();
-        return new Seen(
-                halt.tip(),
-                progress,
-                haltedAt,
-                haltedAt.isPresent() && halt.isCorroborated(),
-                trouble,
-                check.keys().stream().map(key -> key.observation(set, haltedAt)).toList(),
-                new NodeFacts(
-                        own.syncingAt().orElse(null),
-                        own.stuckAt().orElse(null),
-                        isBeforeGenesis(),
-                        haltedAt.isPresent() && halt.roundsFail(),
-                        haltedAt.isPresent() && halt.isDelivered(check.addresses()),
-                        progress == Progress.RUNNING && halt.isIdle(set),
-                        halt.usual().toMillis(),
-                        own.answers()));
+        Optional<Tip> tip = halt.tip();
+        boolean corroborated = haltedAt.isPresent() && halt.isCorroborated();
+        List<KeyObservation> keys =
+                check.keys().stream().map(key -> key.observation(set, haltedAt)).toList();
+        NodeFacts nodes = new NodeFacts(
+                own.syncingAt().orElse(null),
+                own.stuckAt().orElse(null),
+                isBeforeGenesis(),
+                haltedAt.isPresent() && halt.roundsFail(),
+                haltedAt.isPresent() && halt.isDelivered(check.addresses()),
+                progress == Progress.RUNNING && halt.isIdle(set),
+                halt.usual().toMillis(),
+                own.answers());
+        return () -> new ChainObservation(
+                chainId,
+                tip.map(Tip::height).orElse(null),
+                tip.map(newest -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - newest.appearedNanos()))
+                        .orElse(null),
+                haltedAt.isPresent() || progress == Progress.RUNNING ? haltedAt.isPresent() : null,
+                haltedAt.orElse(null),
+                corroborated,
+                trouble.orElse(null),
+                keys,
+                trouble.flatMap(why -> otherChain()).orElse(null),
+                nodes);
     }
 
     private List<Problem> describe() {
@@ -603,8 +588,9 @@ final class ChainFollower {
                 && halt.tip().isPresent()
                 && !node.failures().isEmpty();
         // That line also has the remedy for a node that reports another chain id.
-        boolean mistaken =
-                check.keys().isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
+        boolean mistaken = check.keys().isEmpty()
+                && otherChain().isPresent()
+                && DefinedChain.isIn(shared.ledger().applied(), chainId);
         // A node that has not connected yet would explain failing RPC in the status, and so hide a wrong certificate.
         ProblemKind kind =
                 node.failsInTls() && check.signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;

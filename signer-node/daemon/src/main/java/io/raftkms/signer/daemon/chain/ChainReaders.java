@@ -49,7 +49,9 @@ public final class ChainReaders {
      * @param limit for one call of one node
      */
     public Optional<ChainRpc> ownNodeFirst(String chainId, Duration limit) {
-        return present(chainId).map(sources -> sources.ownNodeFirst(relayed, limit));
+        return Optional.of(sources(chainId))
+                .filter(sources -> !sources.isEmpty())
+                .map(sources -> sources.ownNodeFirst(relayed, limit));
     }
 
     /**
@@ -96,9 +98,5 @@ public final class ChainReaders {
 
     private RpcSources sources(ChainSettings chain) {
         return RpcSources.of(chain.id(), Optional.of(chain), definitions.apply(chain.id()));
-    }
-
-    private Optional<RpcSources> present(String chainId) {
-        return Optional.of(sources(chainId)).filter(sources -> !sources.isEmpty());
     }
 }

@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.report.ProblemKind;
-import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
 import io.raftkms.signer.marks.evidence.RpcSources;
@@ -41,24 +40,11 @@ public final class CommitWatch {
     private static final String UNUSABLE = "an rpc address cannot be used";
 
     private final ClusterMember member;
-    private final ChainReaders configured;
-    private final LongSupplier nanoTime;
     private final ChainTasks tasks;
     private final ChainFollower.Shared shared;
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainFollower> chains = new ConcurrentSkipListMap<>();
     private final Map<String, BlockHistory> histories = new ConcurrentSkipListMap<>();
-
-    /** A watch that never yields to votes. */
-    public CommitWatch(
-            ClusterMember member,
-            ChainReaders configured,
-            BiConsumer<Series, LongAdder> metrics,
-            LongSupplier nanoTime,
-            Clock clock,
-            Executor readers) {
-        this(member, configured, metrics, nanoTime, clock, readers, () -> false);
-    }
 
     /**
      * @param configured where this member's chains are read; a reload changes that
@@ -76,14 +62,18 @@ public final class CommitWatch {
             BooleanSupplier votesWait) {
         this.tasks = new ChainTasks("the commit check", readers);
         this.member = member;
-        this.configured = configured;
-        this.nanoTime = nanoTime;
+        Map<Series, LongAdder> counts = new ConcurrentHashMap<>();
+        Function<Series, LongAdder> register = series -> {
+            LongAdder count = new LongAdder();
+            metrics.accept(series, count);
+            return count;
+        };
         this.shared = new ChainFollower.Shared(
                 configured,
                 new Turns(ChainTasks.MOST_SLOW, () -> ChainTasks.HANGS, readers),
                 new ReadBudget(votesWait),
                 new LedgerCalls(member),
-                new CommitCounts(metrics),
+                (id, result) -> counts.computeIfAbsent(MetricFamily.COMMITS.series(id, result.toString()), register),
                 nanoTime,
                 clock);
     }
@@ -162,7 +152,7 @@ public final class CommitWatch {
 
     /** Starts to compare what is new. Called again and again by one thread. */
     public void check() {
-        check(configured.all(chain -> true));
+        check(shared.readers().all(chain -> true));
     }
 
     /** As {@link #check()}, for exactly these chains. */
@@ -201,41 +191,10 @@ public final class CommitWatch {
         if (known != null && known.settings().equals(settings)) {
             return known;
         }
-        BlockHistory history = histories.computeIfAbsent(settings.chainId(), id -> new BlockHistory(id, nanoTime));
+        BlockHistory history =
+                histories.computeIfAbsent(settings.chainId(), id -> new BlockHistory(id, shared.nanoTime()));
         ChainFollower anew = new ChainFollower(settings, history, shared, true);
         chains.put(settings.chainId(), anew);
         return anew;
-    }
-
-    /**
-     * The metric {@code raftkms_commits_total{chain,result}}. Every result of a chain exists from the beginning, so that an
-     * alert can distinguish 0 from a missing series. Safe for several threads.
-     */
-    static final class CommitCounts {
-        private final BiConsumer<Series, LongAdder> metrics;
-        private final Map<Series, LongAdder> counts = new ConcurrentHashMap<>();
-
-        CommitCounts(BiConsumer<Series, LongAdder> metrics) {
-            this.metrics = metrics;
-        }
-
-        void show(String chainId) {
-            for (CommitResult result : CommitResult.values()) {
-                count(chainId, result);
-            }
-        }
-
-        void add(String chainId, CommitResult result) {
-            count(chainId, result).increment();
-        }
-
-        private LongAdder count(String chainId, CommitResult result) {
-            Series series = MetricFamily.COMMITS.series(chainId, result.toString());
-            return counts.computeIfAbsent(series, added -> {
-                LongAdder count = new LongAdder();
-                metrics.accept(added, count);
-                return count;
-            });
-        }
     }
 }

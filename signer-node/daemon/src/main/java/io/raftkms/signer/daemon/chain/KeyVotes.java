@@ -34,8 +34,7 @@ public final class KeyVotes {
     public Optional<SeenVote> in(Commit commit) {
         return signatures
                 .above(HeightRoundStep.ZERO, commit)
-                .flatMap(at -> commit.precommits()
-                        .get(signatures.address())
+                .flatMap(at -> commit.precommitOf(signatures.address())
                         .map(found -> new SeenVote(
                                 at,
                                 found.vote(chainId).signBytes(),

@@ -31,13 +31,11 @@ public final class PreparedNodes {
     private final ChainTasks tasks;
     private final Map<RpcSources, Node> nodes = new ConcurrentHashMap<>();
 
-    /** @param isPrepared by chain id */
-    public PreparedNodes(ChainReaders readers, Predicate<String> isPrepared, LongSupplier nanoTime) {
-        this(readers, isPrepared, nanoTime, ChainTasks.threads("prepared-reader"));
-    }
-
-    /** @param threads runs the calls to nodes, which may take seconds */
-    PreparedNodes(ChainReaders readers, Predicate<String> isPrepared, LongSupplier nanoTime, Executor threads) {
+    /**
+     * @param isPrepared by chain id
+     * @param threads runs the calls to nodes, which may take seconds
+     */
+    public PreparedNodes(ChainReaders readers, Predicate<String> isPrepared, LongSupplier nanoTime, Executor threads) {
         this.readers = readers;
         this.isPrepared = isPrepared;
         this.nanoTime = nanoTime;

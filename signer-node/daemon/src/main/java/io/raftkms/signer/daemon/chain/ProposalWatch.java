@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ public final class ProposalWatch {
     private final ClusterMember member;
     private final Supplier<List<ChainSettings>> configured;
     private final Supplier<List<KeyId>> keys;
-    private final ProposalListener listener;
+    private final BiConsumer<KeyId, Proposed> listener;
     private final LongSupplier nanoTime;
     private final Map<String, Subscription> subscriptions = new HashMap<>();
     private final Map<String, Problem> troubles = new ConcurrentSkipListMap<>();
@@ -40,20 +41,13 @@ public final class ProposalWatch {
     /**
      * @param configured chains of this member's configuration; a reload changes them
      * @param keys of this member
+     * @param listener receives proposals for which a node will probably ask a key to vote
      */
     public ProposalWatch(
             ClusterMember member,
             Supplier<List<ChainSettings>> configured,
             Supplier<List<KeyId>> keys,
-            ProposalListener listener) {
-        this(member, configured, keys, listener, System::nanoTime);
-    }
-
-    ProposalWatch(
-            ClusterMember member,
-            Supplier<List<ChainSettings>> configured,
-            Supplier<List<KeyId>> keys,
-            ProposalListener listener,
+            BiConsumer<KeyId, Proposed> listener,
             LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.member = member;
@@ -137,6 +131,6 @@ public final class ProposalWatch {
     }
 
     private void proposed(String chain, Proposed proposal) {
-        keys.get().stream().filter(key -> key.chainId().equals(chain)).forEach(key -> listener.proposed(key, proposal));
+        keys.get().stream().filter(key -> key.chainId().equals(chain)).forEach(key -> listener.accept(key, proposal));
     }
 }

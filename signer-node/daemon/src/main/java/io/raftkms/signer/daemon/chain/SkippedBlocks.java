@@ -2,15 +2,13 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.Commit;
 import java.io.IOException;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -25,7 +23,7 @@ public final class SkippedBlocks {
     private final ChainRpc node;
     private final ChainValidators validators;
 
-    public SkippedBlocks(ChainRpc node, LongSupplier nanoTime) {
+    SkippedBlocks(ChainRpc node, LongSupplier nanoTime) {
         this.node = node;
         this.validators = new ChainValidators(node, nanoTime);
     }
@@ -36,32 +34,24 @@ public final class SkippedBlocks {
         Map<String, KeyId> own = new TreeMap<>();
         keys.stream()
                 .filter(key -> !key.sealed() || height <= key.mark().height())
-                .forEach(key ->
-                        own.put(ConsensusAddress.of(key.key().publicKey()).hex(), key.key()));
+                .forEach(key -> own.put(ReadBlock.address(key.key()), key.key()));
         if (!commit.signers().containsAll(own.keySet())) {
             validators.follow(commit, own.keySet());
             if (validators.set().isEmpty()) {
                 throw new IOException("the validator set cannot be read");
             }
         }
-        BlockMark mark = own.keySet().stream()
-                .map(address -> mark(commit, address))
-                .max(Comparator.naturalOrder())
-                .orElse(BlockMark.NOT_SEEN);
-        Optional<KeyId> absent = own.entrySet().stream()
-                .filter(key -> mark(commit, key.getKey()) == BlockMark.MISSED)
-                .map(Map.Entry::getValue)
-                .findFirst();
-        return ReadBlock.of(commit, mark, absent, own.keySet());
+        Map<KeyId, BlockMark> marks = new LinkedHashMap<>();
+        own.forEach((address, key) -> {
+            boolean outside =
+                    validators.set().filter(set -> !set.contains(address)).isPresent();
+            marks.put(key, ReadBlock.markOf(commit, address, outside));
+        });
+        return ReadBlock.of(commit, marks);
     }
 
     /** The node's oldest block, if it has pruned this one. */
     public OptionalLong earliestAbove(long height) throws InterruptedException {
         return node.earliestAbove(height);
-    }
-
-    private BlockMark mark(Commit commit, String address) {
-        boolean outside = validators.set().filter(set -> !set.contains(address)).isPresent();
-        return BlockHistory.mark(commit, address, outside);
     }
 }

@@ -171,7 +171,10 @@ final class VoteCheck {
         switch (finding) {
             case SECOND_SIGNER -> alarm(key, height);
             case ABOVE_MARK -> raise(key, height);
-            case UNPROVEN -> key.noteClaim(height);
+            case UNPROVEN ->
+                key.noteClaim(
+                        height,
+                        "The commit's aggregate signature does not prove that the vote exists, so the key is not paused");
             case NOTHING -> {}
         }
     }
@@ -182,7 +185,7 @@ final class VoteCheck {
                 .raise(height);
         // Several nodes may show the same vote.
         if (foreignAt.add(height)) {
-            shared.counts().add(settings.chainId(), CommitResult.FOREIGN);
+            shared.counts().apply(settings.chainId(), CommitResult.FOREIGN).increment();
         }
         foreignAt.removeIf(one -> Math.abs(one - height) > 2 * ChainFollower.MOST_BEHIND);
     }

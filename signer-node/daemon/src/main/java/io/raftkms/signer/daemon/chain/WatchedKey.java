@@ -69,7 +69,6 @@ final class WatchedKey {
     private final KeyId key;
     private final KeyVotes votes;
     private final SignedPrecommits signed = new SignedPrecommits();
-    private final NilVotes nil = new NilVotes();
     private final Attendance attendance;
     private final OwnProposals proposals;
     private final UncountedVotes uncounted;
@@ -122,7 +121,6 @@ final class WatchedKey {
             claim = Optional.empty();
         }
         proposals.add(commit);
-        nil.add(commit, address());
         boolean inside = attendance.add(commit, result, set);
         if (!inside) {
             proposals.forget();
@@ -159,19 +157,18 @@ final class WatchedKey {
 
     /** What is wrong with the cluster's own votes and proposals. */
     Stream<Problem> warnings() {
-        return Stream.of(attendance.warning(), proposals.warning(), nil.warning(key.chainId()))
+        return Stream.of(attendance.warning(), proposals.warning(), attendance.nilWarning())
                 .flatMap(Optional::stream);
     }
 
     /** Takes note of a foreign vote that is only the node's claim. */
-    void noteClaim(long height) {
-        noteClaim(
-                height,
-                "The commit's aggregate signature does not prove that the vote exists, so the key is not paused");
-    }
-
     void noteClaim(long height, String whyNoAlarm) {
-        Problem warning = claimWarning(height, whyNoAlarm);
+        Problem warning = ProblemKind.SUSPECT_VOTE.seen(
+                "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
+                        + height
+                        + ", but this cluster did not sign that vote. " + whyNoAlarm,
+                "If a block explorer shows the vote too,"
+                        + " another signer has the key: pause the chain, and stop that signer");
         if (claim.isEmpty()) {
             LOG.warn("{}", warning);
         }
@@ -181,15 +178,6 @@ final class WatchedKey {
 
     Optional<Problem> claim() {
         return claim.filter(warning -> !isPausedForSecondSigner());
-    }
-
-    private Problem claimWarning(long height, String whyNoAlarm) {
-        return ProblemKind.SUSPECT_VOTE.seen(
-                "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
-                        + height
-                        + ", but this cluster did not sign that vote. " + whyNoAlarm,
-                "If a block explorer shows the vote too,"
-                        + " another signer has the key: pause the chain, and stop that signer");
     }
 
     void remember(KeyState now) {
@@ -317,7 +305,6 @@ final class WatchedKey {
         firstWitnessed = NOT_BEGUN;
         claim = Optional.empty();
         attendance.forget();
-        nil.forget();
         proposals.forget();
     }
 
@@ -337,7 +324,7 @@ final class WatchedKey {
             return new Comparison(commit.isFinal() ? absent(commit.height()) : CommitResult.UNKNOWN);
         }
         // The usual case needs no check of the signature.
-        Optional<HeightRoundStep> own = commit.precommits().get(address()).flatMap(this::positionIfOwn);
+        Optional<HeightRoundStep> own = commit.precommitOf(address()).flatMap(this::positionIfOwn);
         if (own.filter(at -> at.compareTo(mark()) <= 0).isPresent()) {
             return new Comparison(CommitResult.IN_TIME);
         }

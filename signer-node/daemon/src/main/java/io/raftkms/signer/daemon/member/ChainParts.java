@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ObservedState;
 import io.raftkms.signer.admin.report.LinkFacts;
@@ -10,13 +11,14 @@ import io.raftkms.signer.daemon.chain.ChainTasks;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
-import io.raftkms.signer.daemon.chain.ProposalListener;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
 import io.raftkms.signer.daemon.chain.VotingShare;
 import io.raftkms.signer.daemon.missed.MemberObserver;
 import io.raftkms.signer.daemon.missed.MissedBlocks;
 import io.raftkms.signer.daemon.missed.PageFiles;
+import io.raftkms.signer.marks.rpc.ProposalEvents.Proposed;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /** The watches that read chains through RPC. */
 record ChainParts(
@@ -45,15 +47,19 @@ record ChainParts(
                 startup.metrics(),
                 System::nanoTime);
         startup.open().add(missed.serve(cluster.calls()));
-        ProposalListener expect = (key, proposal) ->
+        BiConsumer<KeyId, Proposed> expect = (key, proposal) ->
                 signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
         return new ChainParts(
                 commits,
                 missed,
-                new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect),
+                new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect, System::nanoTime),
                 signing.votingShare(),
                 signing.confirmations(),
-                new PreparedNodes(signing.readers(), id -> isPrepared(id, keys, cluster), System::nanoTime));
+                new PreparedNodes(
+                        signing.readers(),
+                        id -> isPrepared(id, keys, cluster),
+                        System::nanoTime,
+                        ChainTasks.threads("prepared-reader")));
     }
 
     /** On a thread of its own, because a late sample counts as a stall of the whole process. */

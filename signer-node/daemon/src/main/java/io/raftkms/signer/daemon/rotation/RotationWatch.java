@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.daemon.chain.ChainTask;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.signing.leader.RotationState;
 import java.time.Duration;
@@ -237,12 +238,8 @@ public final class RotationWatch {
         });
     }
 
-    private interface Task {
-        void run() throws InterruptedException;
-    }
-
     /** @param always runs afterwards, also if the task fails or cannot start */
-    private void run(Watched one, Task task, Runnable always) {
+    private void run(Watched one, ChainTask task, Runnable always) {
         try {
             threads.execute(() -> {
                 try {

@@ -180,7 +180,7 @@ class AggregatedCommitsTest {
     @Test
     void warningEndsAfterAHundredCommitsWithoutAForeignVote() {
         WatchedKey watched = new WatchedKey(key, clock);
-        watched.noteClaim(500);
+        watched.noteClaim(500, "It is not proven");
 
         for (long height = 500; height <= 500 + Attendance.WINDOW; height++) {
             assertThat(watched.claim()).isPresent();

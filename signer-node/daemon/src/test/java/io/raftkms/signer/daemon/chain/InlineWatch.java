@@ -14,13 +14,19 @@ public final class InlineWatch {
 
     public static CommitWatch of(
             ClusterMember member, ChainReaders chains, SignerMetrics metrics, LongSupplier nanoTime, Clock clock) {
-        return new CommitWatch(member, chains, counters(metrics), nanoTime, clock, Runnable::run);
+        return new CommitWatch(member, chains, counters(metrics), nanoTime, clock, Runnable::run, () -> false);
     }
 
     static CommitWatch withThreads(
             ClusterMember member, ChainReaders chains, SignerMetrics metrics, LongSupplier nanoTime) {
         return new CommitWatch(
-                member, chains, counters(metrics), nanoTime, Clock.systemUTC(), ChainTasks.threads("reader"));
+                member,
+                chains,
+                counters(metrics),
+                nanoTime,
+                Clock.systemUTC(),
+                ChainTasks.threads("reader"),
+                () -> false);
     }
 
     static BiConsumer<Series, LongAdder> counters(SignerMetrics metrics) {

@@ -71,7 +71,7 @@ class ProposalWatchTest {
                 member,
                 this::chains,
                 () -> List.of(key),
-                (asking, proposal) -> proposed.add(asking.chainId() + " " + proposal.height() + "/" + proposal.round()
+                (voting, proposal) -> proposed.add(voting.chainId() + " " + proposal.height() + "/" + proposal.round()
                         + " " + proposal.blockId().partsTotal()),
                 nanos::get);
     }

@@ -44,7 +44,7 @@ public final class ChainSignatures {
 
     /** Position of the key's precommit in a commit, if it has a valid or an aggregated one above the mark. */
     public Optional<HeightRoundStep> above(HeightRoundStep mark, Commit commit) {
-        return precommit(commit)
+        return commit.precommitOf(address)
                 .flatMap(found -> found.vote(key.chainId())
                         .at()
                         .filter(at -> at.compareTo(mark) > 0)
@@ -53,7 +53,7 @@ public final class ChainSignatures {
 
     /** Whether the commit lists a precommit of the key in an aggregate, so that the node could have invented it. */
     public boolean isOnlyClaimed(Commit commit) {
-        return precommit(commit).filter(this::isOnlyClaimed).isPresent();
+        return commit.precommitOf(address).filter(this::isOnlyClaimed).isPresent();
     }
 
     /** The same for the key's precommit from a commit. */
@@ -73,10 +73,6 @@ public final class ChainSignatures {
     /** What follows the words "has a signature of ADDRESS" if that {@linkplain #isOnlyClaimed is only claimed}. */
     public static String caveat(boolean onlyClaimed) {
         return onlyClaimed ? " (in an aggregate signature, according to the RPC node)" : "";
-    }
-
-    private Optional<Precommit> precommit(Commit commit) {
-        return commit.precommits().getOrDefault(address, Optional.empty());
     }
 
     /**
@@ -188,7 +184,8 @@ public final class ChainSignatures {
             Optional<HeightRoundStep> found = above(mark, commit);
             read++;
             if (!commit.namesItsSigners()
-                    || (commit.signers().contains(address) && precommit(commit).isEmpty())) {
+                    || (commit.signers().contains(address)
+                            && commit.precommitOf(address).isEmpty())) {
                 illegible = height;
             }
             if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {

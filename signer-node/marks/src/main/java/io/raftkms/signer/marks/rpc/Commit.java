@@ -37,6 +37,11 @@ public record Commit(
         return !precommits.isEmpty() && !precommits.containsKey("");
     }
 
+    /** Empty if the validator has no precommit here, or an unreadable one. */
+    public Optional<Precommit> precommitOf(String address) {
+        return precommits.getOrDefault(address, Optional.empty());
+    }
+
     /** Addresses, upper-case hex, of the validators that have precommitted the block or nil. */
     public Set<String> signers() {
         return precommits.keySet();

@@ -26,30 +26,37 @@ public final class LoopbackRpc {
     /** For each call. A node on the same host that takes longer is stuck. */
     private static final Duration CALL = Duration.ofSeconds(5);
 
+    /** It has a thread, but this class is loaded only at the first read. */
+    private static final HttpClient HTTP =
+            BoundedCall.client().proxy(HttpClient.Builder.NO_PROXY).build();
+
+    /** The chain that the last answer of each port has named. */
+    private static final Map<URI, String> CHAINS = new ConcurrentHashMap<>();
+
     private LoopbackRpc() {}
 
     /** Fails with an {@link IOException} whose message may be passed on. */
     public static CompletableFuture<RpcReply> read(String chainId, int port, RpcQuestion question) {
         URI node = URI.create("http://127.0.0.1:" + port);
-        if (question.method() != RpcMethod.COMMIT || !chainId.equals(Client.CHAINS.get(node))) {
+        if (question.method() != RpcMethod.COMMIT || !chainId.equals(CHAINS.get(node))) {
             return afterStatus(node, chainId, question);
         }
         return commit(node, chainId, question, other -> afterStatus(node, chainId, question))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
-                        Client.CHAINS.remove(node);
+                        CHAINS.remove(node);
                     }
                 });
     }
 
     private static CompletableFuture<RpcReply> afterStatus(URI node, String chainId, RpcQuestion question) {
-        Client.CHAINS.remove(node);
+        CHAINS.remove(node);
         return get(node, RpcQuestion.STATUS, Spelling.PLAIN).thenCompose(status -> {
             Optional<IOException> refusal = whyNotOf(chainId, status);
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
-            Client.CHAINS.put(node, chainId);
+            CHAINS.put(node, chainId);
             if (question.equals(RpcQuestion.STATUS)) {
                 return pastCache(node, question, answer -> answer.network().equals(chainId))
                         .thenApply(fresh -> fresh.orElse(status));
@@ -100,7 +107,7 @@ public final class LoopbackRpc {
     }
 
     private static CompletableFuture<RpcReply> get(URI node, RpcQuestion question, Spelling spelling) {
-        return NodeHttp.get(Client.HTTP, node, spelling.of(question), CALL, head -> {});
+        return NodeHttp.get(HTTP, node, spelling.of(question), CALL, head -> {});
     }
 
     private static Optional<IOException> whyNotOf(String chainId, RpcReply status) {
@@ -115,16 +122,5 @@ public final class LoopbackRpc {
             // Any other message may quote the answer.
             return Optional.of(refused instanceof OtherChainException ? refused : noNode);
         }
-    }
-
-    /** Created at the first read, since it has a thread. */
-    private static final class Client {
-        static final HttpClient HTTP =
-                BoundedCall.client().proxy(HttpClient.Builder.NO_PROXY).build();
-
-        /** The chain that the last answer of each port has named. */
-        static final Map<URI, String> CHAINS = new ConcurrentHashMap<>();
-
-        private Client() {}
     }
 }
