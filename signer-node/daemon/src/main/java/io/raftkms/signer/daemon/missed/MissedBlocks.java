@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.MissedRequest;
 import io.raftkms.signer.admin.api.Observations;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +130,14 @@ public final class MissedBlocks {
         return commits.blocks().stream()
                 .map(strip -> recent(strip.chainId()).complete(strip))
                 .toList();
+    }
+
+    /** The newest missed block among a chain's last blocks. Empty unless this member leads. Cheap, and for any thread. */
+    public Optional<Miss> newestMiss(String chainId) {
+        return recent(chainId).pages().stream()
+                .flatMap(page -> page.misses().stream())
+                .filter(miss -> miss.kind().equals(Miss.BLOCK))
+                .max(Comparator.comparingLong(Miss::to));
     }
 
     private BlockRecord recent(String chainId) {
