@@ -122,8 +122,8 @@ final class WatchedWorld {
         ClusterReport.Member member =
                 new ClusterReport.Member("a", "0a", "a:26670", "leader", true, 0L, 0L, facts, false);
         List<KeyReport> keys = LedgerReport.keys(world.leader.ledger);
-        ClusterReport report =
-                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), keys, List.of(), null);
+        ClusterReport report = new ClusterReport(
+                true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), keys, List.of(), null, null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class).overview();
     }
 

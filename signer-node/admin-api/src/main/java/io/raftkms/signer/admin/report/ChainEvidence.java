@@ -1,11 +1,14 @@
 package io.raftkms.signer.admin.report;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.NodeFacts;
+import io.raftkms.signer.admin.report.KeyTable.Row;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,8 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
@@ -24,7 +28,8 @@ import java.util.stream.Stream;
  * @param keys the chain's keys in the ledger
  * @param held the chain's keys in the configurations of the members that answer
  * @param heldNext the key of a pending rotation, on the members that have it; it is not among {@code held}
- * @param links the chain's links
+ * @param links the chain's links, without the {@link StandbyRefusals}
+ * @param withRefusals the same links as they were reported
  * @param misdirected links of other chains on which a node has asked for this chain
  * @param observed what the leader's RPC shows
  * @param definedOn what each member says about the cluster's definition of the chain, by the member's name
@@ -33,9 +38,10 @@ import java.util.stream.Stream;
 record ChainEvidence(
         String id,
         List<KeyReport> keys,
-        List<HeldKey> held,
-        List<HeldKey> heldNext,
+        List<Row> held,
+        List<Row> heldNext,
         List<HeldLink> links,
+        List<HeldLink> withRefusals,
         List<HeldLink> misdirected,
         Optional<ChainObservation> observed,
         Map<String, DefinedChain> definedOn,
@@ -45,65 +51,49 @@ record ChainEvidence(
     /** Covers a failed round, and the time that reports travel. */
     private static final long ALWAYS_RECENT_MS = 20_000;
 
-    /** A key in the configuration of a member. */
-    record HeldKey(String member, MemberFacts.Key key) {}
-
     /** One for each chain that the ledger, a member, a relay or a recovery names, ordered by id, without those that were removed. */
-    static List<ChainEvidence> all(ClusterReport report) {
-        Map<String, ChainObservation> observed = new TreeMap<>();
-        report.leading()
-                .ifPresent(
-                        leader -> leader.facts().chains().observed().forEach(one -> observed.put(one.chainId(), one)));
-        Map<String, Map<String, DefinedChain>> defined = new HashMap<>();
-        for (ClusterReport.Member member : report.answering()) {
-            for (DefinedChain one : member.facts().chains().defined()) {
-                defined.computeIfAbsent(one.chainId(), id -> new TreeMap<>()).put(member.name(), one);
-            }
-        }
-        Map<String, ChainEvidence> chains = new TreeMap<>();
-        Function<String, ChainEvidence> of = chain -> chains.computeIfAbsent(
-                chain,
-                id -> new ChainEvidence(
-                        id,
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        Optional.ofNullable(observed.get(id)),
-                        defined.getOrDefault(id, Map.of()),
-                        Optional.ofNullable(defined.get(id)).flatMap(said -> definition(report, said))));
-        defined.keySet().forEach(id -> chains.put(id, of.apply(id)));
-        report.procedures()
-                .flatMap(facts -> facts.recovering().stream())
-                .forEach(key -> chains.put(key.chainId(), of.apply(key.chainId())));
-        report.keys().forEach(key -> of.apply(key.chainId()).keys.add(key));
-        for (ClusterReport.Member member : report.answering()) {
-            member.facts().keys().forEach(key -> of.apply(key.chainId()).add(new HeldKey(member.name(), key)));
-        }
-        List<HeldLink> links = HeldLink.all(report);
-        links.forEach(link -> of.apply(link.link().chainId()).links.add(link));
+    static List<ChainEvidence> all(ClusterReport report, KeyTable table) {
+        Map<String, ChainObservation> observed = new HashMap<>();
+        report.ofLeader().observed().forEach(one -> observed.put(one.chainId(), one));
+        Map<String, Map<String, DefinedChain>> defined = DefinedChain.byChainAndMember(report.members());
+        Map<String, List<KeyReport>> enrolled = report.keys().stream().collect(groupingBy(KeyReport::chainId));
+        Map<String, List<HeldLink>> links = HeldLink.all(MembersReport.of(report))
+                .collect(groupingBy(link -> link.link().chainId()));
         // A node can name any chain, so its word adds no chain to the list.
-        links.forEach(link -> link.unsigned()
-                .map(UnsignedRequests::otherChain)
-                .map(chains::get)
-                .ifPresent(chain -> chain.misdirected.add(link)));
-        return chains.values().stream()
-                .filter(chain -> !chain.isRemoved() || !chain.unsealed().isEmpty())
-                .toList();
+        Map<Optional<String>, List<HeldLink>> misdirected = links.values().stream()
+                .flatMap(List::stream)
+                .collect(groupingBy(link -> link.unsigned().map(UnsignedRequests::otherChain)));
+        Set<String> ids = new TreeSet<>();
+        Stream.of(defined, enrolled, links).forEach(byChain -> ids.addAll(byChain.keySet()));
+        table.rows().forEach(key -> ids.add(key.chainId()));
+        report.procedures().forEach(facts -> facts.recovering().forEach(key -> ids.add(key.chainId())));
+
+        List<ChainEvidence> chains = new ArrayList<>();
+        for (String id : ids) {
+            List<KeyReport> keys = enrolled.getOrDefault(id, List.of());
+            List<HeldLink> own = links.getOrDefault(id, List.of());
+            Map<String, DefinedChain> said = defined.getOrDefault(id, Map.of());
+            Predicate<Row> isNext = row ->
+                    !isEnrolled(row, keys) && said.values().stream().anyMatch(one -> one.rotatesTo(row.publicKey()));
+            chains.add(new ChainEvidence(
+                    id,
+                    keys,
+                    table.rows(id).stream().filter(isNext.negate()).toList(),
+                    table.rows(id).stream().filter(isNext).toList(),
+                    own.stream().map(link -> StandbyRefusals.cleared(link, own)).toList(),
+                    own,
+                    misdirected.getOrDefault(Optional.of(id), List.of()),
+                    Optional.ofNullable(observed.get(id)),
+                    said,
+                    // Another member may accept a new definition a moment earlier than the member that was asked.
+                    report.nearest(said.keySet()).map(said::get)));
+        }
+        chains.removeIf(chain -> chain.isRemoved() && chain.unsealed().isEmpty());
+        return chains;
     }
 
-    /** Another member may accept a new definition a moment earlier than the member that was asked. */
-    private static Optional<DefinedChain> definition(ClusterReport report, Map<String, DefinedChain> said) {
-        return Optional.ofNullable(said.get(report.self()))
-                .or(() -> said.values().stream().findFirst());
-    }
-
-    private void add(HeldKey own) {
-        String publicKey = own.key().publicKey();
-        boolean next = definedOn.values().stream().anyMatch(said -> said.rotatesTo(publicKey))
-                && keys.stream().noneMatch(key -> key.publicKey().equals(publicKey));
-        (next ? heldNext : held).add(own);
+    private static boolean isEnrolled(Row row, List<KeyReport> keys) {
+        return keys.stream().anyMatch(key -> key.publicKey().equals(row.publicKey()));
     }
 
     /** The address of the key of a pending rotation; empty once the ledger has switched to it. */
@@ -135,7 +125,7 @@ record ChainEvidence(
     /** The unsealed keys or, without any, those that members have. Leaves out a type that only a newer release knows. */
     List<ConsensusPublicKey> publicKeys() {
         Stream<String> texts = unsealed().isEmpty()
-                ? held.stream().map(own -> own.key().publicKey()).distinct()
+                ? held.stream().map(Row::publicKey)
                 : unsealed().stream().map(KeyReport::publicKey);
         return texts.flatMap(text -> {
                     try {
@@ -153,24 +143,17 @@ record ChainEvidence(
     }
 
     boolean isHeld(KeyReport key) {
-        return held.stream().anyMatch(one -> one.key().publicKey().equals(key.publicKey()));
+        return held.stream().anyMatch(row -> row.publicKey().equals(key.publicKey()));
     }
 
     /** The keys that a member has, and the ledger does not. */
-    List<HeldKey> notEnrolled() {
-        return held.stream()
-                .filter(one -> keys.stream()
-                        .noneMatch(key -> key.publicKey().equals(one.key().publicKey())))
-                .toList();
+    List<Row> notEnrolled() {
+        return held.stream().filter(row -> !isEnrolled(row, keys)).toList();
     }
 
-    /** What a member has of a key; empty if its configuration lacks the key. */
-    Optional<MemberFacts.Key> heldBy(String member, String publicKey) {
-        return held.stream()
-                .filter(one -> one.member().equals(member))
-                .map(HeldKey::key)
-                .filter(key -> key.publicKey().equals(publicKey))
-                .findFirst();
+    /** The members that hold any of the chain's keys. */
+    List<String> holders() {
+        return held.stream().flatMap(row -> row.holders().stream()).distinct().toList();
     }
 
     /**
@@ -193,7 +176,7 @@ record ChainEvidence(
         return nodes().idle()
                 && isAnswered()
                 && links.stream()
-                        .flatMap(link -> StandbyNodes.askedHeight(link).stream())
+                        .flatMap(link -> link.askedHeight().stream())
                         .anyMatch(height -> height.equals(observed.orElseThrow().height()));
     }
 

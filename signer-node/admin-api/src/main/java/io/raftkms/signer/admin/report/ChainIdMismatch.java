@@ -71,7 +71,7 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
 
     /** Whether a member has a chain with this id that is not removed. */
     static boolean isConfigured(ClusterReport report, String id) {
-        return ChainEvidence.all(report).stream()
+        return report.assessment().evidence().stream()
                 .anyMatch(chain -> chain.id().equals(id)
                         && (chain.isDefined() || !chain.held().isEmpty()));
     }

@@ -12,12 +12,12 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.config.AddressPrefix;
-import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides whether one chain signs. It looks only at a report, so every member says the same, and a command can judge the
@@ -79,29 +79,49 @@ final class ChainJudge {
     /** Present while the chain seems halted at a height at which the cluster has signed a vote. */
     private final Optional<HeldVote> vote;
 
+    private final Once<ChainStatus> status = new Once<>();
+    private final Once<List<StandbyNodes.Unfit>> unfit = new Once<>();
+
     ChainJudge(ClusterReport report, ChainEvidence chain) {
         this.report = report;
         this.chain = chain;
-        this.keys = new KeyTroubles(report, chain);
+
         this.requests = new RequestTroubles(report, chain);
+        this.keys = new KeyTroubles(report, chain, new DefinedTroubles(report, chain), requests);
         this.nodes = new NodeTroubles(report, chain, requests);
         this.networks = new NetworkTroubles(report, chain);
-        this.vote = chain.haltedAt()
-                .map(height -> HeldVote.at(height, report, chain))
-                .orElseGet(() -> HeldVote.withoutRpc(report, chain));
+        this.vote =
+                chain.haltedAt().map(height -> HeldVote.at(height, chain)).orElseGet(() -> HeldVote.withoutRpc(chain));
     }
 
-    /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */
-    static List<ChainStatus> all(ClusterReport report) {
-        List<ChainEvidence> chains = ChainEvidence.all(report);
-        return chains.stream()
-                .filter(chain -> !StatusWarnings.isMistyped(chain, chains))
-                .map(chain -> new ChainJudge(report, chain).status())
-                .sorted(Comparator.comparing(ChainStatus::chainState))
-                .toList();
+    ChainEvidence evidence() {
+        return chain;
+    }
+
+    KeyTroubles keys() {
+        return keys;
+    }
+
+    NetworkTroubles networks() {
+        return networks;
+    }
+
+    List<StandbyNodes.Unfit> unfitStandbys() {
+        return unfit.get(() -> new StandbyNodes(chain).unfit(report));
+    }
+
+    /** Why votes that the node asks for are refused or left unanswered, and would be so again. */
+    Stream<Problem> lostVotes() {
+        return Stream.concat(networks.find().stream(), requests.find().stream())
+                .filter(trouble -> !trouble.canSign())
+                .map(ChainTrouble::why);
     }
 
     ChainStatus status() {
+        return status.get(this::judge);
+    }
+
+    private ChainStatus judge() {
         Optional<ChainTrouble> trouble = trouble();
         Optional<Problem> why = trouble.map(found -> report.complete(found.why()));
         Optional<KeyObservation> commits = chain.observedKeys().stream()
@@ -531,7 +551,7 @@ final class ChainJudge {
         long height = mark.map(LedgerReport.Mark::height).orElse(0L);
         return chain.links().stream()
                 .filter(link -> signing && link.signs())
-                .flatMap(link -> PositionText.read(link.link().lastAsked()).stream())
+                .flatMap(link -> link.asked().stream())
                 .filter(asked -> wholeHeight || asked.height() > height + 1)
                 .max(Comparator.naturalOrder())
                 .map(HeightRoundStep::toString)

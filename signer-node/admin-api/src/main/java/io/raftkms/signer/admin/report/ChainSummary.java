@@ -3,7 +3,6 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Problem;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The lines of all chains in one line, for the top of the status, {@code top} and the web UI. Chains that are prepared or
@@ -18,15 +17,14 @@ import java.util.stream.Collectors;
 public record ChainSummary(long signing, long total, String headline, String cause, String next) {
     private static final int MOST_NAMED = 3;
 
-    static ChainSummary of(ClusterReport report, List<ChainStatus> all) {
-        List<ChainStatus> chains =
-                all.stream().filter(chain -> chain.chainState().expected()).toList();
+    static ChainSummary of(ClusterReport report) {
+        List<ChainStatus> chains = report.assessment().expected();
         List<ChainStatus> others =
                 chains.stream().filter(chain -> !chain.signs()).toList();
         int signing = chains.size() - others.size();
         String count = signing + " of " + chains.size() + " chains sign" + nilNote(chains);
         if (chains.isEmpty()) {
-            return because(ofNone(report, all), 0);
+            return because(ofNone(report), 0);
         }
         if (others.isEmpty()) {
             String headline = signing == 1 ? chains.get(0).sentence() : "SIGNING: " + count;
@@ -35,13 +33,18 @@ public record ChainSummary(long signing, long total, String headline, String cau
         if (chains.size() == 1 || chains.stream().allMatch(chain -> chain.chainState() == ChainState.NO_LEADER)) {
             return because(chains.get(0).why(), chains.size());
         }
-        int more = others.size() - MOST_NAMED;
-        String names = others.stream()
-                .limit(MOST_NAMED)
-                .map(ChainStatus::chainId)
-                .collect(Collectors.joining(", ", " on ", more > 0 ? " and " + more + " more" : ""));
+        String names =
+                " on " + firstOf(others.stream().map(ChainStatus::chainId).toList());
         return new ChainSummary(
                 signing, chains.size(), "NOT SIGNING" + (signing == 0 ? "" : names) + ": " + count, null, null);
+    }
+
+    /** {@code a, b, c and 2 more}. */
+    static String firstOf(List<String> names) {
+        int more = names.size() - MOST_NAMED;
+        return more > 0
+                ? String.join(", ", names.subList(0, MOST_NAMED)) + " and " + more + " more"
+                : String.join(", ", names);
     }
 
     /** What follows a count of signing chains. */
@@ -55,9 +58,11 @@ public record ChainSummary(long signing, long total, String headline, String cau
     }
 
     /** Why nothing is signed when no chain can sign: a fault of the cluster, or the cause of the first chain. */
-    static Problem ofNone(ClusterReport report, List<ChainStatus> chains) {
-        Optional<Problem> first =
-                chains.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
+    static Problem ofNone(ClusterReport report) {
+        Optional<Problem> first = report.chains().stream()
+                .filter(chain -> !chain.signs())
+                .findFirst()
+                .map(ChainStatus::why);
         return report.health()
                 .fault()
                 .or(() -> first)

@@ -1,11 +1,13 @@
 package io.raftkms.signer.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.RemedyReport;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  * @param leader name of the leader, null without one
  * @param unusedKeys enrolled keys that no member has; empty while a member does not answer
  * @param health whether the cluster is healthy, whatever its chains do
+ * @param assessed keeps the {@link #assessment}, and is no part of the JSON; pass null for a new report
  */
 public record ClusterReport(
         boolean ready,
@@ -35,9 +38,11 @@ public record ClusterReport(
         List<Member> members,
         List<KeyReport> keys,
         List<UnusedKey> unusedKeys,
-        ClusterHealth health) {
+        ClusterHealth health,
+        @JsonIgnore Once<Assessment> assessed) {
     /** Members of older releases do not report their health. One that hears a leader with keys counts as healthy. */
     public ClusterReport {
+        assessed = assessed == null ? new Once<>() : assessed;
         unusedKeys = unusedKeys == null ? List.of() : unusedKeys;
         if (health == null) {
             boolean healthy = ready || isLed(leader, members);
@@ -62,21 +67,24 @@ public record ClusterReport(
                 members,
                 keys,
                 unusedKeys,
-                health);
+                health,
+                assessed);
+    }
+
+    /** The judgment of these facts. Every answer below is a selection from it. */
+    public Assessment assessment() {
+        return assessed.get(() -> new Assessment(this));
     }
 
     /** One line for each chain, those that need an operator first; in the JSON too. */
     @JsonProperty(value = "chains", access = JsonProperty.Access.READ_ONLY)
     public List<ChainStatus> chains() {
-        return ChainJudge.all(this);
+        return assessment().chains();
     }
 
     /** Empty if neither the ledger nor a member or relay has the chain. */
     public Optional<ChainStatus> chain(String id) {
-        return ChainEvidence.all(this).stream()
-                .filter(chain -> chain.id().equals(id))
-                .findFirst()
-                .map(chain -> new ChainJudge(this, chain).status());
+        return assessment().judge(id).map(ChainJudge::status);
     }
 
     /** The ledger's entry for a key; empty if the key is not enrolled. */
@@ -94,42 +102,10 @@ public record ClusterReport(
         return Overview.of(this);
     }
 
-    /** What the members have found in the commits, each line with its severity, without the consequences of other problems. */
-    public List<String> commitLines() {
-        Problems problems = new Problems(this, chains());
-        return answering().stream()
-                .flatMap(member -> problems.commitLines(member).stream())
-                .toList();
-    }
-
     /** How many chains sign; in the JSON too. */
     @JsonProperty("summary")
     public ChainSummary summary() {
-        return ChainSummary.of(this, chains());
-    }
-
-    /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or none is expected to. */
-    public Optional<Problem> unready() {
-        List<ChainStatus> chains = chains();
-        boolean idle = hasDefinedChains()
-                && chains.stream()
-                        .allMatch(chain -> chain.chainState() == ChainState.PREPARED
-                                || chain.chainState() == ChainState.MOVED_OUT);
-        return health.healthy() && (idle || chains.stream().anyMatch(this::isReady))
-                ? Optional.empty()
-                : Optional.of(ChainSummary.ofNone(this, chains));
-    }
-
-    /**
-     * Released scripts go on with an upgrade only while the first line is READY. So a mismatch under which votes are signed
-     * changes that line only once the upgrade is finalized.
-     */
-    private boolean isReady(ChainStatus chain) {
-        return chain.canSign()
-                && (chain.chainState() != ChainState.NETWORK_MISMATCH
-                        || leading()
-                                .filter(one -> one.facts().chains().confirmations())
-                                .isEmpty());
+        return ChainSummary.of(this);
     }
 
     /** The same problem, with the files of the members in its commands. */
@@ -155,24 +131,16 @@ public record ClusterReport(
         return answering().stream().map(member -> member.facts().chains().procedures());
     }
 
-    /** The chains of a lost cluster that have not returned, and are neither paused on purpose, sealed nor removed. */
-    public List<String> unfinishedRecoveries() {
-        return ChainEvidence.all(this).stream()
-                .filter(chain -> new Inheritance(this, chain).isRecoveryUnfinished())
-                .map(ChainEvidence::id)
-                .toList();
-    }
-
     /** How many members may fail; in the JSON too. */
     @JsonProperty(value = "tolerance", access = JsonProperty.Access.READ_ONLY)
     public Tolerance.Summary tolerance() {
-        return new Tolerance(this).summary();
+        return assessment().tolerance().summary();
     }
 
     /** The members that lack keys or shares; in the JSON too. */
     @JsonProperty(value = "key_gaps", access = JsonProperty.Access.READ_ONLY)
     public KeyGaps keyGaps() {
-        return StatusWarnings.keyGaps(this);
+        return assessment().keyGaps();
     }
 
     /** The members with a Raft vote, whether they answered or not. */
@@ -183,6 +151,21 @@ public record ClusterReport(
     /** The members that answered. */
     public List<Member> answering() {
         return members.stream().filter(member -> member.facts() != null).toList();
+    }
+
+    /** Empty if this member did not answer. */
+    public Optional<Member> answering(String name) {
+        return answering().stream().filter(member -> member.name().equals(name)).findFirst();
+    }
+
+    /** The member that was asked if it is among these, else the first. */
+    Optional<String> nearest(Collection<String> names) {
+        return names.contains(self) ? Optional.of(self) : names.stream().findFirst();
+    }
+
+    /** What the leader knows about the chains; nothing unless it answered. */
+    ChainFacts ofLeader() {
+        return leading().map(member -> member.facts().chains()).orElse(ChainFacts.NONE);
     }
 
     /** The leader, if it answered: the one that this member hears, else another one that says that it leads. */
@@ -218,7 +201,7 @@ public record ClusterReport(
     /** The relays that members have heard in the last minutes; in the JSON too. */
     @JsonProperty(value = "relays", access = JsonProperty.Access.READ_ONLY)
     public List<RelayReport> relays() {
-        return RelayReport.newest(members);
+        return assessment().relays();
     }
 
     /**
@@ -242,6 +225,11 @@ public record ClusterReport(
         /** An older release reports a listener only by its role. */
         public Member {
             listener = listener || "listener".equals(role);
+        }
+
+        /** Whether it should have every key. */
+        public boolean holdsKeys() {
+            return !witness() && !listener;
         }
 
         /** Whether it votes without keys and links; known even if it does not answer, and in the JSON too. */

@@ -55,9 +55,6 @@ public final class ConfigurationPaths {
     }
 
     private static Optional<String> reported(ClusterReport report, String member) {
-        return report.answering().stream()
-                .filter(one -> one.name().equals(member))
-                .findFirst()
-                .map(one -> one.facts().configuration());
+        return report.answering(member).map(one -> one.facts().configuration());
     }
 }

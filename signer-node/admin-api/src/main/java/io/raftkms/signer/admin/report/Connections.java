@@ -108,7 +108,7 @@ public final class Connections {
      * Present while a member is not known to answer the Raft calls of another member, although both answer for their
      * status. After a start, this lasts until the first call has succeeded.
      */
-    Optional<Problem> unproven() {
+    public Optional<Problem> unproven() {
         List<String> links = members.stream()
                 .flatMap(caller -> reach(caller).stream()
                         .flatMap(facts -> facts.unreached().stream())
@@ -243,5 +243,13 @@ public final class Connections {
 
     private Optional<Member> named(String name) {
         return members.stream().filter(one -> one.name().equals(name)).findFirst();
+    }
+
+    /** The site drill that runs, as the first member that knows of it reports it. */
+    Optional<MemberFacts.Drill> drill() {
+        return members.stream()
+                .filter(member -> member.facts() != null && member.facts().drill() != null)
+                .map(member -> member.facts().drill())
+                .findFirst();
     }
 }

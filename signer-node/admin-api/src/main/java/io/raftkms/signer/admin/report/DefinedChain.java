@@ -8,11 +8,15 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.KeyReport;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a member says about a chain that the cluster defines. The JSON form is final: fields may be added, but never
@@ -55,6 +59,23 @@ public record DefinedChain(
                         .distinct()
                         .toList(),
                 faults.stream().map(ProblemReport::of).toList());
+    }
+
+    static Map<String, Map<String, DefinedChain>> byChainAndMember(List<ClusterReport.Member> members) {
+        Map<String, Map<String, DefinedChain>> defined = new HashMap<>();
+        for (ClusterReport.Member member : members) {
+            ChainFacts said =
+                    member.facts() == null ? ChainFacts.NONE : member.facts().chains();
+            for (DefinedChain one : said.defined()) {
+                defined.computeIfAbsent(one.chainId(), id -> new TreeMap<>()).put(member.name(), one);
+            }
+        }
+        return defined;
+    }
+
+    static boolean differInIdentity(Collection<DefinedChain> said) {
+        Stream<String> identities = said.stream().map(DefinedChain::noiseIdentity);
+        return identities.filter(Objects::nonNull).distinct().count() > 1;
     }
 
     /** @param member the one that says this */

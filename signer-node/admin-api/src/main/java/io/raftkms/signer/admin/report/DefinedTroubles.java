@@ -4,7 +4,9 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.PreparedNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,7 +24,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         }
         Inheritance inheritance = new Inheritance(report, chain);
         if (!inheritance.isAwaited()) {
-            return ChainTrouble.blocking(ChainState.PREPARED, new PreparedTroubles(report, chain).why());
+            return ChainTrouble.blocking(ChainState.PREPARED, ofPrepared().orElseGet(this::prepared));
         }
         Problem why = inheritance.why();
         return ChainTrouble.blocking(
@@ -34,29 +36,28 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** Every member needs the key before the chain can come in. Puts that step first; empty if every member has the key. */
-    Optional<Problem> withoutKey(Problem then) {
+    private Optional<Problem> withoutKey(Problem then) {
         return firstSupply()
                 .map(first -> then.and(missing(), first.then(then.advice().remedies())));
     }
 
     private Optional<Advice> firstSupply() {
-        return Optional.of(without(chain.held()))
+        return Optional.of(without(chain.holders()))
                 .filter(lacking -> !lacking.isEmpty())
                 .map(lacking ->
                         upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
     }
 
     private String missing() {
-        List<String> lacking = without(chain.held());
+        List<String> lacking = without(chain.holders());
         return lacking.isEmpty() ? "" : "; its key is missing on " + String.join(", ", lacking);
     }
 
     /** A share is never pushed. Before the first enrolment, the others are usually still with the old cosigners. */
     private Optional<Advice> missingShares(List<String> lacking) {
-        boolean shared = report.answering().stream()
-                .flatMap(member -> member.facts().shares().stream())
-                .anyMatch(share -> chain.held().stream()
-                        .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
+        KeyTable keys = report.assessment().keys();
+        boolean shared = chain.held().stream()
+                .anyMatch(row -> keys.shares(row.publicKey()).isPresent());
         return shared && chain.keys().isEmpty()
                 ? Optional.of(Advice.of(
                         "give each of these members its own share. If a share is lost, see "
@@ -70,7 +71,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     /** A member without the next key of a pending rotation will not sign after the switch. */
     Optional<Problem> lacksNextKey() {
         List<String> lacking = without(
-                chain.heldNext().stream().filter(own -> own.key().usable()).toList());
+                chain.heldNext().stream().flatMap(row -> row.working().stream()).toList());
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
@@ -78,7 +79,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 "chain " + chain.id() + " is rotating to key "
                         + chain.nextKey().get()
                         + ", which is missing or unusable on " + String.join(", ", lacking),
-                holder(chain.heldNext())
+                chain.heldNext().stream()
+                        .findFirst()
+                        .flatMap(row -> report.nearest(row.holders()))
                         .map(name -> Advice.of(
                                 "complete the rotation: ",
                                 on(name, Remedy.run("chain rotate").with(chain.id()))))
@@ -87,21 +90,14 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                                 Remedy.run("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)))));
     }
 
-    /** The members that should hold keys and have none of these. */
-    private List<String> without(List<ChainEvidence.HeldKey> held) {
+    /** The members that should hold keys and are not among these. */
+    private List<String> without(List<String> holders) {
         return report.answering().stream()
-                .filter(member -> !member.witness() && !member.role().equals("listener"))
+                .filter(ClusterReport.Member::holdsKeys)
                 .map(ClusterReport.Member::name)
-                .filter(name -> held.stream().noneMatch(own -> own.member().equals(name)))
+                .filter(name -> !holders.contains(name))
                 .sorted()
                 .toList();
-    }
-
-    /** A member that has one of these keys; the asked member if it does. */
-    private Optional<String> holder(List<ChainEvidence.HeldKey> held) {
-        return held.stream()
-                .map(ChainEvidence.HeldKey::member)
-                .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
     }
 
     /** A removal that was interrupted, or a recovery, has left a key that is not sealed. */
@@ -138,7 +134,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                             .with(chain.id(), "--public-key", ahead.get().publicKey()));
         }
         Integer threshold = chain.definition().map(DefinedChain::threshold).orElse(null);
-        return holder(chain.held())
+        return report.nearest(chain.holders())
                 .map(name -> on(name, Remedy.run("chain push").with(chain.id())))
                 .orElseGet(() -> Advice.of(
                         "if the key is in a device or was split offline, add its table under [providers] on"
@@ -150,12 +146,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */
     Optional<Problem> differentIdentities() {
-        long different = chain.definedOn().values().stream()
-                .map(DefinedChain::noiseIdentity)
-                .filter(identity -> identity != null)
-                .distinct()
-                .count();
-        if (different < 2) {
+        if (!DefinedChain.differInIdentity(chain.definedOn().values())) {
             return Optional.empty();
         }
         String identities = chain.definedOn().entrySet().stream()
@@ -167,7 +158,84 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 "Copy secrets/kms-identity.key from one member to the others, and reload those members"));
     }
 
-    private Advice on(String member, Remedy command) {
-        return Advice.of(member.equals(report.self()) ? "" : "on member " + member + ": ", command.onMember(member));
+    /** The commands for one member, after its name unless it was asked. */
+    Advice on(String member, Object commands) {
+        return Advice.of(member.equals(report.self()) ? "" : "on member " + member + ": ", commands)
+                .map(command -> command.onMember(member));
+    }
+
+    /**
+     * Why a prepared chain needs attention. It needs none while its old signer can be taken to sign, and a takeover could
+     * begin.
+     *
+     * <table>
+     * <caption>The first row that applies</caption>
+     * <tr><td>a member lacks the key<td>supply the key, then take over
+     * <tr><td>it continues a chain that this cluster has sealed and removed<td>finish the rename
+     * <tr><td>RPC reports another chain id<td>{@link ChainIdMismatch}
+     * <tr><td>a node has answered a member, and now answers none<td>repeat the takeover
+     * </table>
+     */
+    Optional<Problem> ofPrepared() {
+        return withoutKey(prepared()).or(this::renamed).or(this::otherChain).or(this::silentNode);
+    }
+
+    private Problem prepared() {
+        return ChainState.PREPARED.seen(headline(), NextStep.takeOver(chain.id()));
+    }
+
+    private String headline() {
+        return "chain " + chain.id() + " is prepared";
+    }
+
+    private Optional<Problem> renamed() {
+        return report.procedures()
+                .flatMap(facts -> facts.renamed().stream())
+                .filter(one -> one.chainId().equals(chain.id()))
+                .findFirst()
+                .map(one -> {
+                    Remedy rename = Remedy.run("chain rename").with(one.oldId(), chain.id());
+                    return ChainState.PREPARED.because(
+                            headline(),
+                            headline() + ", and its key has stopped signing as " + one.oldId(),
+                            one.hasNodes()
+                                    ? Advice.of(
+                                            "if a rename was interrupted, repeat ",
+                                            rename.asOptional(),
+                                            ". Otherwise run: ",
+                                            NextStep.takeOver(chain.id()))
+                                    : Advice.of(
+                                            "the chain has no node. If a rename was interrupted, repeat it: ", rename));
+                });
+    }
+
+    private Optional<Problem> otherChain() {
+        return chain.observed().map(ChainObservation::otherChain).map(other -> {
+            boolean configured = ChainIdMismatch.isConfigured(report, other.reported());
+            return ChainState.PREPARED.because(
+                    headline(),
+                    headline() + ", but " + other.seen(chain.id()),
+                    "keep the old signer running. ",
+                    ChainIdMismatch.inOneLine(ChainIdMismatch.ofRpc(chain.id(), other, configured)));
+        });
+    }
+
+    private Optional<Problem> silentNode() {
+        List<PreparedNode> seen = report.procedures()
+                .flatMap(facts -> facts.nodes().stream())
+                .filter(node -> node.chainId().equals(chain.id()))
+                .toList();
+        return seen.stream()
+                .map(PreparedNode::node)
+                .filter(node ->
+                        seen.stream().filter(one -> one.node().equals(node)).allMatch(PreparedNode::silent))
+                .sorted()
+                .findFirst()
+                .map(node -> ChainState.PREPARED.because(
+                        headline(),
+                        headline() + ", but its node " + node + " no longer answers, so the validator may be down",
+                        "if no takeover has begun, check the node. If you have stopped the node for a"
+                                + " takeover, finish that takeover, or repeat it: ",
+                        NextStep.takeOver(chain.id())));
     }
 }

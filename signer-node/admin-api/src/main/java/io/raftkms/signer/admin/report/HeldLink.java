@@ -1,10 +1,11 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.Situation.Holder;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -26,13 +27,8 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
     private static final Pattern HOST = Pattern.compile("(?:[a-z]+://)?(?:[^@/]*@)?(\\[[^\\]]*\\]|[^:/]+):[0-9]+");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1\\]");
 
-    /** The links of all members that answer, and of all relays, without the {@link StandbyRefusals}. */
-    static List<HeldLink> all(ClusterReport report) {
-        return StandbyRefusals.removeFrom(asReported(report));
-    }
-
-    /** The same links with all their refusals. */
-    static List<HeldLink> asReported(ClusterReport report) {
+    /** The links of all members that answer, and of all relays. */
+    static Stream<HeldLink> all(MembersReport report) {
         Stream<HeldLink> direct = report.answering().stream().flatMap(member -> {
             HolderKind kind = member.name().equals(report.self()) ? HolderKind.THIS_MEMBER : HolderKind.OTHER_MEMBER;
             String host = hostOf(member.address()).orElse(member.address());
@@ -43,7 +39,7 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
                 .flatMap(relay -> relay.links().stream()
                         .map(link -> new HeldLink(
                                 holder(relay), relay.title(), relay.host(), relay.heardMs(), relay.reachable(), link)));
-        return Stream.concat(direct, relayed).toList();
+        return Stream.concat(direct, relayed);
     }
 
     HeldLink with(LinkFacts facts) {
@@ -64,6 +60,18 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
         return hostOf(link.validator())
                 .filter(host -> !LOOPBACK.matcher(host).matches())
                 .orElse(holderHost);
+    }
+
+    boolean relayed() {
+        return holder.kind() == HolderKind.RELAY;
+    }
+
+    Optional<HeightRoundStep> asked() {
+        return PositionText.read(link.lastAsked());
+    }
+
+    Optional<Long> askedHeight() {
+        return asked().map(HeightRoundStep::height);
     }
 
     ChainStatus.Link row() {

@@ -6,8 +6,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ChainObservation;
-import io.raftkms.signer.signing.reason.HolderKind;
-import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.EnumSet;
 import java.util.List;
@@ -29,16 +27,14 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
             EnumSet.of(ReasonCode.CONFLICT, ReasonCode.STEP_REGRESSION, ReasonCode.ROUND_REGRESSION);
 
     /** Empty unless the cluster has signed a vote at this height. */
-    static Optional<HeldVote> at(long height, ClusterReport report, ChainEvidence chain) {
+    static Optional<HeldVote> at(long height, ChainEvidence chain) {
         // The refusals that are normal for a standby are the evidence here.
-        List<HeldLink> all = HeldLink.asReported(report).stream()
-                .filter(link -> link.link().chainId().equals(chain.id()))
-                .toList();
+        List<HeldLink> all = chain.withRefusals();
         List<HeldLink> signed = all.stream()
                 .filter(link ->
                         link.signedMs().isPresent() && link.link().answers().failures() == 0)
                 .filter(link -> link.unsignedMs().isEmpty()
-                        && asked(link).filter(at -> isVoteAt(height, at)).isPresent())
+                        && link.asked().filter(at -> isVoteAt(height, at)).isPresent())
                 .toList();
         if (!signed.isEmpty()) {
             boolean contested = all.stream()
@@ -62,14 +58,14 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
     }
 
     /** Without RPC, the sign of such a halt is that all nodes fell silent after one of them was refused. */
-    static Optional<HeldVote> withoutRpc(ClusterReport report, ChainEvidence chain) {
+    static Optional<HeldVote> withoutRpc(ChainEvidence chain) {
         if (chain.signs()
                 || chain.observed().map(ChainObservation::halted).isPresent()
                 || chain.links().stream().map(HeldVote::node).distinct().count() < 2) {
             return Optional.empty();
         }
         return chain.inUse().stream()
-                .flatMap(key -> at(key.mark().height(), report, chain).stream())
+                .flatMap(key -> at(key.mark().height(), chain).stream())
                 .filter(HeldVote::contested)
                 .findFirst();
     }
@@ -114,7 +110,7 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
 
     /** The links of several members to one address are one node, unless the address is local to each. */
     private static String node(HeldLink link) {
-        if (link.holder().kind() == HolderKind.RELAY) {
+        if (link.relayed()) {
             return "the node behind relay " + link.holder().name();
         }
         String address = link.link().validator();
@@ -125,11 +121,7 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
         return link.unsigned()
                         .filter(last -> last.refused() && reasons.contains(last.reasonCode()))
                         .isPresent()
-                && asked(link).filter(at -> at.height() == height).isPresent();
-    }
-
-    private static Optional<HeightRoundStep> asked(HeldLink link) {
-        return PositionText.read(link.link().lastAsked());
+                && link.asked().filter(at -> at.height() == height).isPresent();
     }
 
     private static boolean isVoteAt(long height, HeightRoundStep at) {

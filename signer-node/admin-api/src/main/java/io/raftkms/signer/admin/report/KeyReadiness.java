@@ -10,36 +10,36 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.ValidatorSettings;
-import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Whether the members can sign with a key and reach its node, before a validator depends on that. */
 public final class KeyReadiness {
     private final MembersReport report;
-    private final KeyId key;
+    private final String publicKey;
     private final String id;
     private final Optional<ChainDefinition> definition;
     private final List<ClusterReport.Member> members;
-    private final HeldShares shares;
+    private final KeyTable keys;
+    private final Map<String, DefinedChain> definedOn;
 
     /** @param definition empty for a chain in the members' files */
     public KeyReadiness(MembersReport report, KeyId key, Optional<ChainDefinition> definition) {
         this.report = report;
-        this.key = key;
+        this.publicKey = key.publicKey().hex();
         this.id = key.chainId();
         this.definition = definition;
         this.members = report.members().stream()
-                .filter(member -> !member.witness() && !"listener".equals(member.role()))
+                .filter(ClusterReport.Member::holdsKeys)
                 .toList();
-        this.shares = new HeldShares(members);
+        this.keys = new KeyTable(report);
+        this.definedOn = DefinedChain.byChainAndMember(members).getOrDefault(id, Map.of());
     }
 
     /** All findings, for the planner. */
@@ -59,8 +59,8 @@ public final class KeyReadiness {
                     "the key of " + id + " is missing or unusable on " + String.join(", ", lacking()), supplyKey()));
         }
         int needed = definition
-                .map(chain -> Objects.requireNonNullElse(shares.applyTo(chain).threshold(), 1))
-                .or(() -> shares.current(key.publicKey().hex()).map(share -> share.threshold()))
+                .map(chain -> Objects.requireNonNullElse(keys.applyTo(chain).threshold(), 1))
+                .or(() -> keys.shares(publicKey).map(FittingShares::threshold))
                 .orElse(1);
         if (members.size() - silent().size() < needed) {
             return refusal(
@@ -77,7 +77,7 @@ public final class KeyReadiness {
         List<String> notes = new ArrayList<>();
         silent().forEach(name -> notes.add("warning: member " + name + " does not answer, and may lack the key"));
         faults().forEach(fault -> notes.add("warning: " + fault));
-        shares.verdict(key.publicKey().hex()).ifPresent(verdict -> notes.add("threshold " + verdict));
+        keys.verdict(publicKey).ifPresent(verdict -> notes.add("threshold " + verdict));
         return notes;
     }
 
@@ -93,21 +93,14 @@ public final class KeyReadiness {
 
     /** While a member has no share yet, that is the more likely cause. */
     private Optional<Failure> unverifiedThreshold() {
-        return shares.doubt(key.publicKey().hex())
-                .filter(why -> lacking().isEmpty() || members.stream().allMatch(this::hasShare))
+        return keys.doubt(publicKey)
+                .filter(why ->
+                        lacking().isEmpty() || members.stream().allMatch(one -> keys.hasShare(one.name(), publicKey)))
                 .flatMap(why -> refusal(
                         "the threshold of " + id + " is not verified: " + why,
                         Advice.of(
                                 "Keep the old signer running. To see how to correct the threshold, run: ",
                                 Remedy.run("cluster status").chain(id).asOptional())));
-    }
-
-    private boolean hasShare(ClusterReport.Member member) {
-        return member.facts() != null
-                && member.facts()
-                        .share(key.publicKey().hex())
-                        .filter(share -> share.index() > 0)
-                        .isPresent();
     }
 
     /** An older member rejects a definition with a network that it does not know, so a push would not help it. */
@@ -125,15 +118,10 @@ public final class KeyReadiness {
 
     /** One member that can dial the node is enough, but a node admits only one noise identity. */
     private Optional<Failure> brokenLinks() {
-        if (!faults().isEmpty() && faults().size() == definedOn().size()) {
+        if (!faults().isEmpty() && faults().size() == definedOn.size()) {
             return refusal("no member is ready for " + id + ": " + String.join("; ", faults()), Advice.NONE);
         }
-        long identities = definedOn().values().stream()
-                .map(DefinedChain::noiseIdentity)
-                .filter(Objects::nonNull)
-                .distinct()
-                .count();
-        return identities <= 1
+        return !DefinedChain.differInIdentity(definedOn.values())
                 ? Optional.empty()
                 : refusal(
                         "the members dial the node of " + id
@@ -180,7 +168,8 @@ public final class KeyReadiness {
     }
 
     private List<Long> refusedHeights() {
-        return links().filter(link -> LinkState.ADMITTED.text().equals(link.state()))
+        return links().filter(HeldLink::admitted)
+                .map(HeldLink::link)
                 .filter(link -> link.answers() != null
                         && link.answers().refused()
                         && link.answers().failures() > 0)
@@ -190,36 +179,21 @@ public final class KeyReadiness {
                 .toList();
     }
 
-    private Stream<LinkFacts> links() {
-        return Stream.concat(
-                        report.answering().stream().flatMap(member -> member.facts().links().stream()),
-                        report.relays().stream()
-                                .filter(RelayReport::reachable)
-                                .flatMap(relay -> relay.links().stream()))
-                .filter(link -> link.chainId().equals(id));
-    }
-
-    /** By member. */
-    private Map<String, DefinedChain> definedOn() {
-        Map<String, DefinedChain> reports = new TreeMap<>();
-        members.stream()
-                .filter(member -> member.facts() != null)
-                .forEach(member -> member.facts().chains().defined().stream()
-                        .filter(chain -> chain.chainId().equals(id))
-                        .forEach(chain -> reports.put(member.name(), chain)));
-        return reports;
+    private Stream<HeldLink> links() {
+        return HeldLink.all(report)
+                .filter(link -> link.current() && link.link().chainId().equals(id));
     }
 
     private List<String> faults() {
-        return definedOn().entrySet().stream()
+        return definedOn.entrySet().stream()
                 .filter(one -> one.getValue().fault() != null)
                 .map(one -> "member " + one.getKey() + ": " + one.getValue().fault())
                 .toList();
     }
 
     private List<String> lacking() {
-        return names(
-                member -> member.facts() != null && !member.facts().keys().contains(MemberFacts.Key.of(key, true)));
+        return names(member ->
+                member.facts() != null && !keys.row(id, publicKey).working().contains(member.name()));
     }
 
     private List<String> silent() {

@@ -9,16 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Why a chain's key signs nothing, whatever the node asks for: the ledger stops the key, or the members cannot use it. */
-final class KeyTroubles {
-    private final ClusterReport report;
-    private final ChainEvidence chain;
-    private final DefinedTroubles defined;
-
-    KeyTroubles(ClusterReport report, ChainEvidence chain) {
-        this.report = report;
-        this.chain = chain;
-        this.defined = new DefinedTroubles(report, chain);
-    }
+record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles defined, RequestTroubles requests) {
 
     /** Present if the chain has left the cluster. */
     Optional<ChainTrouble> retired() {
@@ -86,22 +77,16 @@ final class KeyTroubles {
                     "add the chain and its key to the configuration of every member, then run on each" + " member: ",
                     Remedy.run("reload").onEveryMember());
         }
-        String member = chain.held().stream()
-                .map(ChainEvidence.HeldKey::member)
-                .filter(report.self()::equals)
-                .findFirst()
-                .orElse(chain.held().get(0).member());
+        String member = report.nearest(chain.holders()).orElseThrow();
         // The member knows which command its home allows.
-        Advice next = report.answering().stream()
-                .filter(one -> one.name().equals(member))
+        Advice next = report.answering(member).stream()
                 .flatMap(one -> one.facts().chains().notEnrolled().stream())
                 .filter(key -> key.chainId().equals(chain.id()))
                 .map(ChainFacts.NotEnrolled::advice)
                 .findFirst()
-                .orElseGet(() -> NextStep.takeOver(chain.id()))
-                .map(remedy -> remedy.onMember(member));
+                .orElseGet(() -> NextStep.takeOver(chain.id()));
         return ChainTrouble.blocking(
-                ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), Advice.of(on(member), next)));
+                ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), defined.on(member, next)));
     }
 
     private ChainTrouble missing() {
@@ -126,7 +111,7 @@ final class KeyTroubles {
                 ? Optional.of(ChainTrouble.blocking(
                         state,
                         "key of chain " + chain.id() + cause,
-                        new RequestTroubles(report, chain).nextStep(key).paused()))
+                        requests.nextStep(key).paused()))
                 : Optional.empty();
     }
 
@@ -138,11 +123,12 @@ final class KeyTroubles {
 
     private Optional<ChainTrouble> unusable(KeyReport key, Optional<ClusterReport.Member> signer) {
         return signer.flatMap(leader -> {
-            Optional<MemberFacts.Key> own = chain.heldBy(leader.name(), key.publicKey());
-            if (own.filter(MemberFacts.Key::usable).isPresent()) {
+            // The leader's own test decides, because it may still sign with a whole key while the others have shares.
+            KeyTable.Row row = report.assessment().keys().row(chain.id(), key.publicKey());
+            if (row.working().contains(leader.name())) {
                 return Optional.empty();
             }
-            Advice next = own.isPresent()
+            Advice next = row.holders().contains(leader.name())
                     ? Advice.of(
                             startHolders(leader, key),
                             "read the log of member " + leader.name() + ", and test the key there: ",
@@ -160,7 +146,7 @@ final class KeyTroubles {
 
     /** The beginning of the advice if the leader lacks partners and some show no sign of life; else empty. */
     private Advice startHolders(ClusterReport.Member leader, KeyReport key) {
-        Connections connections = new Connections(report.self(), report.members());
+        Connections connections = report.assessment().connections();
         List<String> down = report.voters().stream()
                 .filter(one -> !connections.runs(one.name()) && !one.witness())
                 .map(ClusterReport.Member::name)
@@ -182,10 +168,8 @@ final class KeyTroubles {
                 .map(ClusterReport.Member::name)
                 .sorted()
                 .toList();
-        Optional<ShareFacts> shares = report.leading().stream()
-                .flatMap(leader -> leader.facts().shares().stream())
-                .filter(one -> one.publicKey().equals(key.publicKey()))
-                .findFirst();
+        Optional<ShareFacts> shares =
+                report.leading().flatMap(leader -> leader.facts().share(key.publicKey()));
         if (withholding.isEmpty() || shares.isEmpty()) {
             return Optional.empty();
         }
@@ -195,7 +179,7 @@ final class KeyTroubles {
         if (giving >= shares.get().threshold() && !withholding.contains(report.leader())) {
             return Optional.empty();
         }
-        String first = withholding.contains(report.self()) ? report.self() : withholding.get(0);
+        String first = report.nearest(withholding).orElseThrow();
         Remedy accept = NextStep.acceptLowering(chain.id());
         String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
         return Optional.of(ChainTrouble.blocking(
@@ -206,16 +190,11 @@ final class KeyTroubles {
                                 + ", so too few members provide a signature share",
                         Advice.of(
                                         "accept the mark only if you lowered it yourself. To accept it, replace HEIGHT with the height"
-                                                + " that you chose, and run this on each of these members: "
-                                                + on(first),
-                                        accept.onMember(first))
+                                                + " that you chose, and run this on each of these members: ",
+                                        defined.on(first, accept))
                                 .then(withholding.stream()
                                         .filter(name -> !name.equals(first))
                                         .map(accept::onMember)
                                         .toList()))));
-    }
-
-    private String on(String member) {
-        return member.equals(report.self()) ? "" : "on member " + member + ": ";
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.signer.signing.reason.HolderKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 
 /**
  * A working node that a chain is about to lose, and the height that another node must reach to replace it.
@@ -30,7 +28,7 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
      */
     public static List<LeavingNode> in(ClusterReport report, Map<String, Set<String>> leaving) {
         List<LeavingNode> found = new ArrayList<>();
-        for (ChainEvidence chain : ChainEvidence.all(report)) {
+        for (ChainEvidence chain : report.assessment().evidence()) {
             Set<String> names = leaving.getOrDefault(chain.id(), Set.of());
             List<HeldLink> links = chain.links().stream()
                     .filter(link -> link.admitted() && names.contains(nameOf(link)))
@@ -38,7 +36,7 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
             boolean idle = links.stream().allMatch(link -> link.quietMs() >= HeldLink.QUIET_MS);
             links.stream()
                     .filter(link -> chain.inUse().size() == 1)
-                    .flatMap(link -> StandbyNodes.askedHeight(link).stream())
+                    .flatMap(link -> link.askedHeight().stream())
                     .max(Comparator.naturalOrder())
                     .ifPresent(height -> found.add(new LeavingNode(chain.id(), names, height, idle)));
         }
@@ -53,19 +51,18 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
      */
     public static List<LeavingNode> notReplaced(
             List<LeavingNode> nodes, ClusterReport later, BiPredicate<LeavingNode, String> follows) {
-        Map<String, List<HeldLink>> connected = HeldLink.all(later).stream()
-                .filter(HeldLink::admitted)
-                .collect(Collectors.groupingBy(link -> link.link().chainId()));
+
         return nodes.stream()
-                .filter(node -> connected.getOrDefault(node.chainId, List.of()).stream()
-                        .filter(link -> !node.names.contains(nameOf(link)))
+                .filter(node -> later.assessment().judge(node.chainId).stream()
+                        .flatMap(judge -> judge.evidence().links().stream())
+                        .filter(link -> link.admitted() && !node.names.contains(nameOf(link)))
                         .noneMatch(link -> node.isReachedBy(link)
                                 || (node.idle && !hasAskedSinceConnecting(link) && follows.test(node, nameOf(link)))))
                 .toList();
     }
 
     private boolean isReachedBy(HeldLink link) {
-        return StandbyNodes.askedHeight(link).filter(asked -> asked >= height).isPresent();
+        return link.askedHeight().filter(asked -> asked >= height).isPresent();
     }
 
     private static boolean hasAskedSinceConnecting(HeldLink link) {
@@ -74,8 +71,6 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
     }
 
     private static String nameOf(HeldLink link) {
-        return link.holder().kind() == HolderKind.RELAY
-                ? link.holder().name()
-                : link.link().validator();
+        return link.relayed() ? link.holder().name() : link.link().validator();
     }
 }

@@ -37,6 +37,7 @@ final class NetworkTroubles {
     private final List<Member> members;
 
     private final Optional<Need> need;
+    private final List<Mismatch> mismatches;
 
     /**
      * @param sign what shows the network, as a clause
@@ -52,7 +53,7 @@ final class NetworkTroubles {
         this.chain = chain;
         // An older member also drops the settings of the others from its report.
         boolean reported =
-                report.answering().stream().anyMatch(member -> member.name().equals(report.self()) && !isOlder(member));
+                report.answering(report.self()).filter(self -> !isOlder(self)).isPresent();
         this.members = report.answering().stream()
                 .filter(member -> reported && has(member))
                 .sorted(Comparator.comparing((Member member) -> !member.name().equals(report.self()))
@@ -61,6 +62,10 @@ final class NetworkTroubles {
         this.need = members.isEmpty()
                 ? Optional.empty()
                 : ofKey().or(this::ofRequests).or(this::ofSettings).or(this::ofChainId);
+        // Upgrades come first, because an older member refuses a file with the setting.
+        this.mismatches = Stream.of(need.flatMap(this::olderMembers), need.flatMap(this::lacking), olderRelays())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** The setting of the asked member, or of another one if it lacks the chain. */
@@ -69,7 +74,7 @@ final class NetworkTroubles {
     }
 
     Optional<ChainTrouble> find() {
-        return mismatches().filter(Mismatch::acute).findFirst().map(mismatch -> {
+        return mismatches.stream().filter(Mismatch::acute).findFirst().map(mismatch -> {
             Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
                     .filter(code -> chain.lastUnsigned()
                             .filter(NetworkTroubles::isRefused)
@@ -80,20 +85,16 @@ final class NetworkTroubles {
     }
 
     /** One sentence for each mismatch that the chain's line does not show. */
-    List<Problem> warnings() {
-        List<Problem> all = mismatches().map(Mismatch::why).toList();
-        if (all.isEmpty()) {
-            return List.of();
-        }
-        ChainStatus line = new ChainJudge(report, chain).status();
-        return all.stream()
+    List<Problem> warnings(ChainStatus line) {
+        return mismatches.stream()
+                .map(Mismatch::why)
                 .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
                 .toList();
     }
 
     /** Whether there is a mismatch, in the chain's line or in a warning. */
     boolean anyMismatch() {
-        return mismatches().findAny().isPresent();
+        return !mismatches.isEmpty();
     }
 
     /** The advice for those of these members that are too old for the chain's network; empty if none is. */
@@ -118,12 +119,6 @@ final class NetworkTroubles {
                         : members.stream().anyMatch(one -> one.name().equals(holder.name()) && isOlder(one)))
                 .map(Object::toString)
                 .findFirst();
-    }
-
-    /** Upgrades come first, because an older member refuses a file with the setting. */
-    private Stream<Mismatch> mismatches() {
-        return Stream.of(need.flatMap(this::olderMembers), need.flatMap(this::lacking), olderRelays())
-                .flatMap(Optional::stream);
     }
 
     private Optional<Need> ofKey() {
@@ -229,11 +224,7 @@ final class NetworkTroubles {
     /** An older member rejects a definition with the setting, so it has neither the key nor a link. */
     private List<Member> tooOld(Need need) {
         return report.answering().stream()
-                .filter(member -> has(member)
-                        || (chain.isDefined()
-                                && !chain.isRemoved()
-                                && !member.witness()
-                                && !member.role().equals("listener")))
+                .filter(member -> has(member) || (chain.isDefined() && !chain.isRemoved() && member.holdsKeys()))
                 .filter(member -> member.facts().chains().tooOldFor(need.network()))
                 .toList();
     }
@@ -275,8 +266,7 @@ final class NetworkTroubles {
                 .orElse("the type of the chain's key");
         boolean acute = chain.links().stream()
                 .filter(HeldLink::admitted)
-                .allMatch(link -> link.holder().kind() == HolderKind.RELAY
-                        && older.contains(link.holder().name()));
+                .allMatch(link -> link.relayed() && older.contains(link.holder().name()));
         return Optional.of(new Mismatch(
                 ChainState.NETWORK_MISMATCH.because(
                         headline,
@@ -310,7 +300,7 @@ final class NetworkTroubles {
     }
 
     private boolean has(Member member) {
-        return chain.held().stream().anyMatch(own -> own.member().equals(member.name()))
+        return chain.holders().contains(member.name())
                 || chain.links().stream().anyMatch(link -> isOf(List.of(member), link));
     }
 
@@ -320,7 +310,7 @@ final class NetworkTroubles {
     }
 
     private static boolean isOf(List<Member> some, HeldLink link) {
-        return link.holder().kind() != HolderKind.RELAY
+        return !link.relayed()
                 && some.stream()
                         .anyMatch(member -> member.name().equals(link.holder().name()));
     }

@@ -40,7 +40,8 @@ final class NodeTroubles {
             return Optional.empty();
         }
         if (chain.links().isEmpty()) {
-            return Optional.of(waiting(noLink()));
+            return Optional.of(waiting(ProblemKind.NODE_ABSENT.seen(
+                    "no member or relay has a link to a node of " + chain.id(), toLink())));
         }
         List<HeldLink> current =
                 chain.links().stream().filter(HeldLink::current).toList();
@@ -100,48 +101,42 @@ final class NodeTroubles {
                         + " node's peers, its log and its RPC port"));
     }
 
-    private Problem noLink() {
+    private Advice toLink() {
         String file = ConfigurationPaths.ofSelf(report);
         List<String> listed = chain.definition().map(DefinedChain::relays).orElse(List.of());
         if (!listed.isEmpty()
                 && chain.unsealed().stream().anyMatch(key -> report.isRecovered(chain.id(), key.address()))) {
             // The data of a recovery can be older than a move of the node.
-            return ProblemKind.NODE_ABSENT.seen(
-                    "no member or relay has a link to a node of " + chain.id(),
-                    Advice.of(
-                                    "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
-                                    OutdatedRelays.bringIn(),
-                                    " ",
-                                    OutdatedRelays.replace(listed.get(0)))
-                            .map(Remedy::asOptional)
-                            .after(Remedy.startRelay(listed.get(0))));
+            return Advice.of(
+                            "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
+                            OutdatedRelays.bringIn(),
+                            " ",
+                            OutdatedRelays.replace(listed.get(0)))
+                    .map(Remedy::asOptional)
+                    .after(Remedy.startRelay(listed.get(0)));
         }
         if (chain.isDefined()) {
-            return ProblemKind.NODE_ABSENT.seen(
-                    "no member or relay has a link to a node of " + chain.id(),
-                    Advice.of(
-                                    "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
-                                            + " command: ",
-                                    Remedy.run("chain set")
-                                            .with(chain.id(), "--validator", Placeholder.ADDRESS)
-                                            .asOptional())
-                            .after(Remedy.startRelay(null)));
+            return Advice.of(
+                            "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
+                                    + " command: ",
+                            Remedy.run("chain set")
+                                    .with(chain.id(), "--validator", Placeholder.ADDRESS)
+                                    .asOptional())
+                    .after(Remedy.startRelay(null));
         }
         Advice direct = Advice.of(
                 "add a [[validator]] table for the node to " + file + " and run: ",
                 Remedy.run("reload").asOptional());
         String relays =
                 report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
-        return ProblemKind.NODE_ABSENT.seen(
-                "no member or relay has a link to a node of " + chain.id(),
-                relays.isEmpty()
-                        ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
-                        : Advice.of(
-                                        "start the node's relay, or add the chain to the relay.toml of relay " + relays
-                                                + " and to its certificate (" + Remedy.named("cluster relay renew")
-                                                + "). If you use no relay, ",
-                                        direct)
-                                .after(Remedy.startRelay(null)));
+        return relays.isEmpty()
+                ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
+                : Advice.of(
+                                "start the node's relay, or add the chain to the relay.toml of relay " + relays
+                                        + " and to its certificate (" + Remedy.named("cluster relay renew")
+                                        + "). If you use no relay, ",
+                                direct)
+                        .after(Remedy.startRelay(null));
     }
 
     private ChainTrouble failed(HeldLink link) {

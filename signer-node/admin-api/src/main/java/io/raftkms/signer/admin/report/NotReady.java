@@ -130,7 +130,7 @@ public final class NotReady {
                 .map(ClusterReport.Member::name)
                 .sorted()
                 .toList();
-        Optional<String> drill = SiteWarnings.drill(members).flatMap(running -> duringDrill(running, silent));
+        Optional<String> drill = connections.drill().flatMap(running -> duringDrill(running, silent));
         if (asked && drill.isPresent()) {
             return ChainState.NO_LEADER.because(NO_LEADER, cause, Advice.of(drill.get()));
         }

@@ -2,7 +2,6 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Verdict;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,31 +27,25 @@ public record Overview(
         List<ProblemReport> problems,
         long unwatched) {
     static Overview of(ClusterReport report) {
-        List<ChainStatus> chains = report.chains();
-        List<ProblemReport> problems = new Problems(report, chains).all();
+        Assessment cluster = report.assessment();
+        List<ChainStatus> chains = cluster.expected();
+        List<ProblemReport> problems = cluster.problems();
         Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
-        ChainSummary count = ChainSummary.of(report, chains);
-        long unwatched = unwatched(report, chains);
+        ChainSummary count = report.summary();
+        // Only a leader that answers says what it reads.
+        long unwatched = chains.stream()
+                .flatMap(chain -> cluster.judge(chain.chainId()).stream())
+                .filter(judge ->
+                        report.leading().isPresent() && !judge.evidence().isWatched())
+                .count();
         return new Overview(
                 verdict.name(),
-                verdict + ": " + signing(report, count, chains) + notes(chains, unwatched),
+                verdict + ": " + signing(report, count, chains) + notes(report.chains(), unwatched),
                 cluster(report),
                 count.signing(),
                 count.total(),
                 problems,
                 unwatched);
-    }
-
-    /** Whether the verdict would be {@code OK}, except that the members are still testing a connection. */
-    public static boolean awaitsFirstProbes(ClusterReport report) {
-        return Problems.unproven(report)
-                .filter(problem -> of(report).problems().contains(problem))
-                .isPresent();
-    }
-
-    /** Whether two members answer, but are not known to reach each other over Raft. */
-    public static boolean lacksRaftCalls(ClusterReport report) {
-        return Problems.unproven(report).isPresent();
     }
 
     public Verdict severity() {
@@ -69,25 +62,9 @@ public record Overview(
         if (count.total() > 1) {
             return count.signing() + " of " + count.total() + " chains sign" + ChainSummary.nilNote(chains);
         }
-        ChainStatus only = chains.stream()
-                .filter(chain -> chain.chainState().expected())
-                .findFirst()
-                .orElseThrow();
+        ChainStatus only = chains.get(0);
         String verb = only.votesNil() ? " votes only for nil at " : " signs at ";
         return only.chainId() + (only.signs() ? verb + only.position() : " does not sign");
-    }
-
-    /** Only a leader that answers says what it reads. */
-    private static long unwatched(ClusterReport report, List<ChainStatus> chains) {
-        Set<String> watched = ChainEvidence.all(report).stream()
-                .filter(ChainEvidence::isWatched)
-                .map(ChainEvidence::id)
-                .collect(Collectors.toSet());
-        return report.leading().isEmpty()
-                ? 0
-                : chains.stream()
-                        .filter(chain -> chain.chainState().expected() && !watched.contains(chain.chainId()))
-                        .count();
     }
 
     /** What the verdict does not cover: {@code (1 not watched, 2 prepared, 1 moved out)}. */
@@ -109,7 +86,7 @@ public record Overview(
         if (report.leader() == null) {
             return "member " + report.self() + " hears no leader, " + answering;
         }
-        int spare = new Tolerance(report).mayFail();
+        int spare = report.assessment().tolerance().mayFail();
         return "member " + report.leader() + " leads, " + answering + ", " + (spare > 0 ? spare : "none") + " may fail";
     }
 }

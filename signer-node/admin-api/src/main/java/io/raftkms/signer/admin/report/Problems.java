@@ -10,10 +10,8 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,22 +25,28 @@ import java.util.stream.Stream;
  * <table>
  * <caption>Procedures that take several steps</caption>
  * <tr><th>procedure<th>is fine while<th>is otherwise listed by
- * <tr><td>takeover<td>every member has the key, and no node has gone silent<td>{@link PreparedTroubles}; once the key is
+ * <tr><td>takeover<td>every member has the key, and no node has gone silent<td>{@link DefinedTroubles#ofPrepared}; once the key is
  *     enrolled, {@link ChainJudge}
  * <tr><td>recovery, growth<td>never<td>{@link Inheritance}
  * <tr><td>replacement<td>the old and the new member both answer, and have every key<td>{@link SilentMember}, {@link
  *     StatusWarnings}
  * <tr><td>rotation<td>the chain signs, every member can use the next key, and RPC would show the switch<td>{@link
  *     DefinedTroubles#lacksNextKey}, and the leader's warnings
- * <tr><td>rename<td>the old id signs<td>{@link PreparedTroubles}
+ * <tr><td>rename<td>the old id signs<td>{@link DefinedTroubles#ofPrepared}
  * <tr><td>conversion<td>the chain signs, and every member can use the form in the definition<td>{@link StatusWarnings}
  * </table>
  */
 final class Problems {
+    /**
+     * @param warning whether it is one of the {@link StatusWarnings}, which released scripts read
+     * @param explained whether it only follows from another problem
+     */
+    record Entry(Problem problem, ProblemReport json, boolean warning, boolean explained) {}
+
     private final ClusterReport report;
+    private final Assessment cluster;
     private final List<ChainStatus> chains;
-    private final Map<String, ChainEvidence> evidence = new TreeMap<>();
-    private final List<ProblemReport> found = new ArrayList<>();
+    private final List<Entry> found = new ArrayList<>();
     private final List<Problem> reported;
 
     /** What can explain a warning about a chain. */
@@ -51,27 +55,45 @@ final class Problems {
     Problems(ClusterReport report, List<ChainStatus> chains) {
         this.report = report;
         this.chains = chains;
-        ChainEvidence.all(report).forEach(chain -> evidence.put(chain.id(), chain));
+        this.cluster = report.assessment();
         reported = report.answering().stream().flatMap(this::reportedBy).toList();
         causes.addAll(reported);
         chains.stream()
                 .filter(chain -> !chain.signs())
                 .forEach(chain -> causes.add(chain.why().as(verdict(chain))));
-        StandbyNodes.countUnfit(report).forEach((id, unfit) -> {
-            if (unfit > 0) {
-                causes.add(ProblemKind.STANDBY_UNFIT.seen("a standby is unfit").ofChain(id));
-            }
-        });
+        chains.stream()
+                .map(ChainStatus::chainId)
+                .filter(id -> cluster.unfitStandbys(id) > 0)
+                .forEach(id -> causes.add(
+                        ProblemKind.STANDBY_UNFIT.seen("a standby is unfit").ofChain(id)));
+        list();
+    }
+
+    /** In the order in which they were found. */
+    Stream<Entry> entries() {
+        return found.stream();
+    }
+
+    /** The causes, the worst first. */
+    List<ProblemReport> all() {
+        return entries()
+                .filter(entry -> !entry.explained())
+                .map(Entry::json)
+                .sorted(Comparator.comparing(ProblemReport::severity).reversed())
+                .toList();
+    }
+
+    private ChainJudge judge(String chainId) {
+        return cluster.judge(chainId).orElseThrow();
     }
 
     /** The lines of {@link MemberFacts#commits} that have no other cause. A member's problems begin with the same, in order. */
-    List<String> commitLines(ClusterReport.Member member) {
+    Stream<String> commitLines(ClusterReport.Member member) {
         List<String> lines = Objects.requireNonNullElse(member.facts().commits(), List.of());
         List<Problem> said = reportedBy(member).toList();
         return IntStream.range(0, lines.size())
                 .filter(i -> i >= said.size() || !isExplained(said.get(i)))
-                .mapToObj(lines::get)
-                .toList();
+                .mapToObj(lines::get);
     }
 
     private boolean isExplained(Problem warning) {
@@ -80,22 +102,21 @@ final class Problems {
             // The line of a chain names the first of its relays.
             return causes.stream()
                     .filter(cause -> cause.code() == ProblemKind.RELAY_SILENT)
-                    .flatMap(cause -> evidence.get(cause.subject().chain()).links().stream()
+                    .flatMap(cause -> judge(cause.subject().chain()).evidence().links().stream()
                             .limit(1))
                     .anyMatch(link -> link.holder().name().equals(subject.relay()));
         }
         if (warning.code() == ProblemKind.CONNECTION && subject.member() != null) {
-            return !new Connections(report.self(), report.members()).runs(subject.member());
+            return !cluster.connections().runs(subject.member());
         }
         boolean rpcFails = Optional.ofNullable(subject.chain())
-                .map(evidence::get)
-                .flatMap(ChainEvidence::rpcTrouble)
+                .flatMap(cluster::judge)
+                .flatMap(judge -> judge.evidence().rpcTrouble())
                 .isPresent();
         return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause, rpcFails));
     }
 
-    /** The worst first. Call it once. */
-    List<ProblemReport> all() {
+    private void list() {
         boolean led = report.isLed()
                 || report.leading().filter(leader -> !leader.witness()).isPresent();
         Optional<Problem> fault = report.health().fault();
@@ -112,40 +133,27 @@ final class Problems {
             Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why.as(Verdict.DOWN)));
             unreachable();
         }
-        StatusWarnings.all(report, List.copyOf(evidence.values())).forEach(this::add);
+        new StatusWarnings(report).all().forEach(warning -> add(warning, true));
         report.answering().forEach(this::ofMember);
         reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
         report.unusedKeys().forEach(this::ofUnusedKey);
-        if (found.isEmpty()) {
-            unproven(report).ifPresent(found::add);
+        // Listed only in place of OK, because within seconds it usually ends or becomes a diagnosis.
+        if (entries().allMatch(Entry::explained)) {
+            cluster.connections().unproven().ifPresentOrElse(this::add, this::ofTolerance);
         }
-        if (found.isEmpty()) {
-            ofTolerance();
-        }
-        return found.stream()
-                .sorted(Comparator.comparing(ProblemReport::severity).reversed())
-                .toList();
-    }
-
-    /** Listed only in place of {@code OK}, because within seconds it usually ends or becomes a diagnosis. */
-    static Optional<ProblemReport> unproven(ClusterReport report) {
-        return new Connections(report.self(), report.members())
-                .unproven()
-                .map(why -> ProblemReport.of(report.complete(why)));
     }
 
     private void ofChain(ChainStatus chain) {
         Verdict verdict = verdict(chain);
         if (verdict != Verdict.OK) {
             // A warning against wiping a node must not be folded into the problem of another chain.
-            boolean holdsVote = new ChainJudge(report, evidence.get(chain.chainId()))
-                    .neededVote()
-                    .isPresent();
+            boolean holdsVote = judge(chain.chainId()).neededVote().isPresent();
             String variant = chain.reason() + " " + holdsVote;
-            found.add(ProblemReport.of(chain.why().as(verdict), chain.chainId(), chain.state(), variant));
+            Problem why = chain.why().as(verdict);
+            found.add(new Entry(why, ProblemReport.of(why, chain.chainId(), chain.state(), variant), false, false));
         }
         // The line of a chain with several keys can be about another key.
-        Inheritance inheritance = new Inheritance(report, evidence.get(chain.chainId()));
+        Inheritance inheritance = new Inheritance(report, judge(chain.chainId()).evidence());
         if (verdict != Verdict.DOWN && inheritance.isRecoveryUnfinished()) {
             Problem why = inheritance.why();
             add(why.with(inheritance.orGiveUp(why.advice())).as(Verdict.DOWN));
@@ -159,11 +167,7 @@ final class Problems {
             // The key is sealed, so the validator is no longer this cluster's.
             case MOVED_OUT -> Verdict.OK;
             case PREPARED ->
-                new PreparedTroubles(report, evidence.get(chain.chainId()))
-                                .find()
-                                .isEmpty()
-                        ? Verdict.OK
-                        : Verdict.DEGRADED;
+                judge(chain.chainId()).keys().defined().ofPrepared().isEmpty() ? Verdict.OK : Verdict.DEGRADED;
             case NOT_CONFIGURED -> Verdict.DEGRADED;
             case PAUSED, REFUSED, NO_LEADER -> isStoppedByOperator(chain) ? Verdict.DEGRADED : Verdict.DOWN;
             case NETWORK_MISMATCH,
@@ -179,10 +183,7 @@ final class Problems {
     }
 
     private boolean isStoppedByOperator(ChainStatus chain) {
-        List<KeyReport> keys = report.keys().stream()
-                .filter(key ->
-                        key.chainId().equals(chain.chainId()) && !key.state().equals(KeyReport.SEALED))
-                .toList();
+        List<KeyReport> keys = judge(chain.chainId()).evidence().unsealed();
         boolean pausedByCluster = keys.stream().anyMatch(key -> key.secondSigner() != null || key.recovering() != null);
         return switch (chain.chainState()) {
             case PAUSED -> !pausedByCluster;
@@ -195,9 +196,8 @@ final class Problems {
 
     /** A member that is silent for a drill needs no help, and the drill has its own warning. */
     private void unreachable() {
-        List<String> drilled = SiteWarnings.drill(report.members())
-                .map(MemberFacts.Drill::members)
-                .orElse(List.of());
+        List<String> drilled =
+                cluster.connections().drill().map(MemberFacts.Drill::members).orElse(List.of());
         for (ClusterReport.Member member : report.members()) {
             if (member.facts() == null && !drilled.contains(member.name())) {
                 add(new SilentMember(report, member).why().ofMember(member.name()));
@@ -253,16 +253,21 @@ final class Problems {
     }
 
     private void add(Problem problem) {
-        if (!isExplained(problem)) {
-            found.add(ProblemReport.of(report.complete(problem)));
-        }
+        add(problem, false);
+    }
+
+    private void add(Problem problem, boolean warning) {
+        Problem complete = report.complete(problem);
+        found.add(new Entry(complete, ProblemReport.of(complete), warning, isExplained(problem)));
     }
 
     private Stream<Problem> reportedBy(ClusterReport.Member member) {
         List<ProblemReport> typed = member.facts().problems();
         Stream<Problem> said = typed != null
                 ? typed.stream().map(ProblemReport::problem)
-                : OlderWarnings.of(member, evidence.keySet());
+                : OlderWarnings.of(
+                        member,
+                        cluster.evidence().stream().map(ChainEvidence::id).toList());
         return said.map(one -> one.with(advice(one, member.name())).ofMember(member.name()));
     }
 

@@ -54,7 +54,7 @@ final class RelayWarnings {
                         .isPresent())
                 .map(ClusterReport.Member::name)
                 .toList();
-        Connections connections = new Connections(report.self(), report.members());
+        Connections connections = report.assessment().connections();
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
         // The status advises no firewall rule for a host that only the relay names.

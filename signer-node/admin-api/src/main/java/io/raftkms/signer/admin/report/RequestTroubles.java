@@ -25,21 +25,13 @@ import java.util.stream.Stream;
  * Why the last request of a chain's node got no signature. A node never repeats a refused request, and on a halted chain
  * it makes no other. So one refusal stays the chain's state until a later request is signed.
  */
-final class RequestTroubles {
+record RequestTroubles(ClusterReport report, ChainEvidence chain) {
     /** A prevote and a precommit: a whole height is lost, and the next vote would be lost too. */
     static final int LOST = 2;
     /** A node asks again within seconds for what was not answered. */
     private static final long RETRIED_MS = TimeUnit.SECONDS.toMillis(30);
     /** Without RPC, a chain counts as halted if its node has asked for nothing for this long after a refusal. */
     static final long HALTED_MS = TimeUnit.SECONDS.toMillis(10);
-
-    private final ClusterReport report;
-    private final ChainEvidence chain;
-
-    RequestTroubles(ClusterReport report, ChainEvidence chain) {
-        this.report = report;
-        this.chain = chain;
-    }
 
     Optional<ChainTrouble> find() {
         return chain.lastUnsigned()
@@ -61,7 +53,7 @@ final class RequestTroubles {
             case PAUSED -> ChainState.PAUSED;
             default -> ChainState.REFUSED;
         };
-        String by = link.holder().kind() == HolderKind.RELAY ? " at " + link.holder() : "";
+        String by = link.relayed() ? " at " + link.holder() : "";
         OptionalLong halted = haltedAt(request);
         String silence = halted.isPresent() && chain.haltedAt().isEmpty()
                 ? ", and the node has sent no request since"
@@ -160,7 +152,7 @@ final class RequestTroubles {
                 .map(LedgerReport.Guessed::member)
                 .findFirst()
                 .map(member -> {
-                    boolean runs = new Connections(report.self(), report.members()).runs(member);
+                    boolean runs = report.assessment().connections().runs(member);
                     Advice transfer = member.equals(report.leader())
                             ? Advice.NONE
                             : Advice.of(
@@ -207,18 +199,11 @@ final class RequestTroubles {
     }
 
     private Situation situation(Holder holder, OptionalLong haltedAt) {
-        RpcSituation rpc;
-        if (chain.observed().filter(seen -> seen.trouble() == null).isEmpty()) {
-            // An older leader reports nothing about chains.
-            boolean oldLog = report.leading()
-                    .filter(leader -> leader.facts().chains() == null
-                            || !leader.facts().chains().confirmations())
-                    .isPresent();
-            rpc = oldLog ? RpcSituation.NONE_AND_OLD_LOG : RpcSituation.NONE;
-        } else {
-            boolean confirms = report.leading().orElseThrow().facts().chains().confirmations();
-            rpc = confirms ? RpcSituation.CONFIRMS : RpcSituation.NEEDS_UPGRADE;
-        }
+        // An older leader reports nothing about chains.
+        boolean oldLog = report.leading().isPresent() && !report.ofLeader().confirmations();
+        RpcSituation withRpc = oldLog ? RpcSituation.NEEDS_UPGRADE : RpcSituation.CONFIRMS;
+        RpcSituation withoutRpc = oldLog ? RpcSituation.NONE_AND_OLD_LOG : RpcSituation.NONE;
+        RpcSituation rpc = chain.isWatched() ? withRpc : withoutRpc;
         Situation situation = new Situation(chain.id(), ConfigurationPaths.ofSelf(report), holder, rpc, haltedAt);
         return chain.isDefined() ? situation.ofDefinedChain() : situation;
     }

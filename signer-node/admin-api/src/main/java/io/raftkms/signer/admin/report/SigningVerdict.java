@@ -2,11 +2,12 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.ProblemCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Whether every chain signs, as the JSON field {@code verdict} has it. Alarms rely on this meaning; {@link ChainSummary}
@@ -26,7 +27,9 @@ public record SigningVerdict(
         String next,
         List<String> warnings,
         List<WarningRemedies> warningRemedies) {
-    private static final int MOST_CHAINS = 3;
+    /** The lines of these warnings have only the cause. */
+    private static final Set<ProblemCode> BRIEF =
+            Set.of(ProblemKind.UNKNOWN, ProblemKind.RELAY_SILENT, ProblemKind.DRILL, ProblemKind.NO_SPARE);
 
     /** @param warning one of {@link #warnings} */
     public record WarningRemedies(String warning, List<RemedyReport> remedies) {}
@@ -37,42 +40,34 @@ public record SigningVerdict(
     }
 
     static SigningVerdict of(ClusterReport report) {
-        List<ChainEvidence> chains = ChainEvidence.all(report);
-        List<ChainStatus> expected = chains.stream()
-                .filter(chain -> isExpected(report, chain, chains) || new Inheritance(report, chain).isAwaited())
-                .map(chain -> new ChainJudge(report, chain).status())
+        List<ChainStatus> expected = report.assessment().judges().stream()
+                .filter(judge ->
+                        isExpected(report, judge.evidence()) || new Inheritance(report, judge.evidence()).isAwaited())
+                .map(ChainJudge::status)
                 .toList();
         Optional<Problem> trouble = expected.isEmpty()
-                ? Optional.of(ChainSummary.ofNone(report, report.chains()))
+                ? Optional.of(ChainSummary.ofNone(report))
                 : expected.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
-        List<Advice> found = StatusWarnings.of(report, chains);
+        List<Advice> found =
+                report.assessment().warnings().map(SigningVerdict::line).toList();
         List<String> warnings = found.stream().map(Advice::sentence).toList();
         List<WarningRemedies> remedies = found.stream()
                 .filter(warning -> !warning.remedies().isEmpty())
                 .map(warning -> new WarningRemedies(warning.sentence(), RemedyReport.of(warning)))
                 .toList();
+        String positions = ChainSummary.firstOf(expected.stream()
+                .map(chain -> chain.chainId() + " at " + chain.position())
+                .toList());
         return trouble.map(why -> new SigningVerdict(
                         false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings, remedies))
-                .orElseGet(() -> new SigningVerdict(true, positions(expected), null, null, warnings, remedies));
-    }
-
-    /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
-    public static Optional<Problem> lost(ClusterReport report) {
-        List<ChainEvidence> chains = ChainEvidence.all(report);
-        return chains.stream()
-                .flatMap(chain -> Stream.of(
-                                new NetworkTroubles(report, chain).find(), new RequestTroubles(report, chain).find())
-                        .flatMap(Optional::stream)
-                        .filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)))
-                .findFirst()
-                .map(trouble -> report.complete(trouble.why()));
+                .orElseGet(() -> new SigningVerdict(true, "SIGNING: " + positions, null, null, warnings, remedies));
     }
 
     /**
      * Nobody waits for a chain that is prepared, or that no member has any more. A chain without an enrolled key is mistyped, or not set up
      * yet, if only a minority has it, or if no node asks for it while its key signs on another chain.
      */
-    private static boolean isExpected(ClusterReport report, ChainEvidence chain, List<ChainEvidence> all) {
+    static boolean isExpected(ClusterReport report, ChainEvidence chain) {
         if (chain.isDefined()) {
             return !chain.isRemoved()
                     && (!chain.unsealed().isEmpty() || new Inheritance(report, chain).awaitsRecovery());
@@ -84,25 +79,22 @@ public record SigningVerdict(
                 && report.unusedKeys().stream().noneMatch(key -> key.chainId().equals(chain.id()))) {
             return true;
         }
-        boolean signsElsewhere = all.stream()
+        boolean signsElsewhere = report.assessment().evidence().stream()
                 .filter(ChainEvidence::signs)
                 .flatMap(other -> other.keys().stream())
                 .anyMatch(chain::isHeld);
-        long having = chain.held().stream()
-                .map(ChainEvidence.HeldKey::member)
-                .distinct()
-                .count();
+
         long able = report.answering().stream()
                 .filter(member -> !member.facts().keys().isEmpty())
                 .count();
-        return 2 * having > able && (!signsElsewhere || chain.nodeAsks());
+        return 2L * chain.holders().size() > able && (!signsElsewhere || chain.nodeAsks());
     }
 
-    private static String positions(List<ChainStatus> chains) {
-        int more = chains.size() - MOST_CHAINS;
-        return chains.stream()
-                .limit(MOST_CHAINS)
-                .map(chain -> chain.chainId() + " at " + chain.position())
-                .collect(Collectors.joining(", ", "SIGNING: ", more > 0 ? " and " + more + " more" : ""));
+    static Advice line(Problem warning) {
+        List<Remedy> steps = warning.advice().remedies();
+        return BRIEF.contains(warning.code())
+                ? Advice.of(warning.cause())
+                        .then(steps.stream().filter(step -> !step.optional()).toList())
+                : Advice.of(warning).then(steps);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 record SilentMember(ClusterReport report, ClusterReport.Member member) {
     Problem why() {
-        Connections connections = new Connections(report.self(), report.members());
+        Connections connections = report.assessment().connections();
         Diagnoses seen = connections.to(member);
         String silence = "no answer from " + member.address() + (seen.isEmpty() ? "" : "; " + seen.sentence());
         Advice cure = seen.isEmpty() ? Connections.unprobed(List.of(member.name())) : seen.advice();
@@ -36,11 +36,11 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
         String successor = added.get().name();
         Arrival arrival = added.get().facts().arrival();
         // The new member may have no keys yet, and a witness never has any.
-        Optional<String> holder = report.voters().stream()
+        Optional<String> holder = report.nearest(report.voters().stream()
                 .filter(one -> one.facts() != null && !one.witness())
                 .map(ClusterReport.Member::name)
                 .filter(name -> !name.equals(successor))
-                .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
+                .toList());
         Remedy replace = Remedy.run("cluster replace")
                 .with(member.name(), arrival.argument())
                 .onMember(holder.orElse(successor));

@@ -4,7 +4,6 @@ import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.admin.api.KeyReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -50,32 +49,21 @@ public final class SiteLoss {
                     "on each member, set site in the member's own [[cluster.member]] table, and run "
                             + Remedy.named("reload"));
         }
-        List<ClusterReport.Member> voters = report.voters();
-        List<ClusterReport.Member> left =
-                voters.stream().filter(one -> !away.contains(one)).toList();
+        Tolerance tolerance = report.assessment().tolerance();
         String advice = "this cluster would not survive the loss of that site. Spread the members over three sites,"
                 + " and keep the key in at least two sites";
         List<String> names = away.stream().map(ClusterReport.Member::name).toList();
-        List<Tolerance.Need> unmet = new Tolerance(report).without(names);
+        List<Tolerance.Need> unmet = tolerance.without(names);
         if (!unmet.isEmpty() && unmet.get(0).kind() == ToleranceKind.MAJORITY) {
             long remaining = unmet.get(0).able().stream()
                     .filter(name -> !names.contains(name))
                     .count();
             throw refused(
-                    "without site " + site + ", " + remaining + " of " + voters.size()
-                            + " voters would remain, which is not a majority",
+                    "without site " + site + ", " + remaining + " of "
+                            + report.voters().size() + " voters would remain, which is not a majority",
                     advice);
         }
-        List<ClusterReport.Member> able =
-                left.stream().filter(one -> !one.witness()).toList();
-        for (KeyReport key : report.keys()) {
-            // A key that no member signs with loses nothing.
-            if (!SiteWarnings.signers(voters, key).isEmpty()) {
-                List<String> signers = SiteWarnings.signers(able, key);
-                able = able.stream().filter(one -> signers.contains(one.name())).toList();
-            }
-        }
-        if (able.isEmpty()) {
+        if (names.containsAll(tolerance.leaders())) {
             throw refused("without site " + site + ", no remaining voter could sign with every key", advice);
         }
         if (!unmet.isEmpty()) {

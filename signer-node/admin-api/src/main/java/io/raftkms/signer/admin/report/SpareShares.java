@@ -62,13 +62,11 @@ public final class SpareShares {
      * @throws CommandException {@code SHARES_TOO_FEW} if they cannot
      */
     public static List<String> requireDealers(ClusterReport report, Optional<String> leaving, String newcomer) {
-        List<FittingShares> open = new Tolerance(report).shares();
+        List<FittingShares> open = report.assessment().keys().shares();
         List<FittingShares> awaited =
                 open.stream().filter(key -> !key.fitting().contains(newcomer)).toList();
         for (FittingShares key : awaited) {
-            List<String> left = key.fitting().stream()
-                    .filter(name -> !leaving.equals(Optional.of(name)))
-                    .toList();
+            List<String> left = leaving.map(key::without).orElse(key.fitting());
             if (left.size() < key.threshold()) {
                 throw new CommandException(
                         MessageCode.SHARES_TOO_FEW,
@@ -99,17 +97,17 @@ public final class SpareShares {
 
     /** @param awaited addresses of the keys that need no spare share, because the successor's share will follow */
     private static void requireKeys(ClusterReport report, RemoveMemberRequest request, List<String> awaited) {
-        Tolerance tolerance = new Tolerance(report);
+        KeyTable keys = report.assessment().keys();
         for (ClusterReport.Member leaving : report.voters()) {
             if (leaving.name().equals(request.name()) && !leaving.witness()) {
-                tolerance.shares().stream()
+                keys.shares().stream()
                         .filter(key -> !awaited.contains(key.address()))
-                        .filter(key -> !tolerance.lacksShare(leaving.name(), key) && mayHaveShare(leaving, key))
+                        .filter(key -> !keys.lacksShare(leaving.name(), key) && mayHaveShare(keys, leaving, key))
                         .forEach(key -> require(key, request));
                 StoredKeyHolders.all(report).stream()
                         .filter(key -> key.shared() && !awaited.contains(key.address()))
                         .filter(key -> leaving.facts() == null || key.holders().contains(leaving.name()))
-                        .forEach(key -> requireOpenShares(key, tolerance, leaving, request));
+                        .forEach(key -> requireOpenShares(key, keys, leaving, request));
                 requireWholeKeys(report, leaving, request);
             }
         }
@@ -117,10 +115,10 @@ public final class SpareShares {
 
     /** A share that is stored but not open, for example without its passphrase, may be one that the key needs. */
     private static void requireOpenShares(
-            StoredKeyHolders key, Tolerance tolerance, ClusterReport.Member leaving, RemoveMemberRequest request) {
-        boolean counted = tolerance.shares().stream()
+            StoredKeyHolders key, KeyTable keys, ClusterReport.Member leaving, RemoveMemberRequest request) {
+        boolean counted = keys.shares().stream()
                 .filter(shares -> shares.address().equals(key.address()))
-                .anyMatch(shares -> mayHaveShare(leaving, shares) || shares.spare() > 0);
+                .anyMatch(shares -> mayHaveShare(keys, leaving, shares) || shares.spare() > 0);
         if (!counted && !request.allowNoSpare()) {
             throw new CommandException(
                     MessageCode.SHARES_TOO_FEW,
@@ -158,18 +156,12 @@ public final class SpareShares {
         }
     }
 
-    private static boolean mayHaveShare(ClusterReport.Member member, FittingShares key) {
-        return member.facts() == null
-                || member.facts()
-                        .share(key.publicKey())
-                        .filter(share -> share.index() > 0)
-                        .isPresent();
+    private static boolean mayHaveShare(KeyTable keys, ClusterReport.Member member, FittingShares key) {
+        return member.facts() == null || keys.hasShare(member.name(), key.publicKey());
     }
 
     private static void require(FittingShares key, RemoveMemberRequest request) {
-        List<String> left = key.fitting().stream()
-                .filter(name -> !name.equals(request.name()))
-                .toList();
+        List<String> left = key.without(request.name());
         if (left.size() > key.threshold()) {
             return;
         }

@@ -3,9 +3,6 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.signing.reason.HolderKind;
-import io.raftkms.signer.signing.reason.PositionText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,22 +27,20 @@ import java.util.stream.Collectors;
  * <tr><td>otherwise<td>down
  * </table>
  */
-public final class StandbyNodes {
+final class StandbyNodes {
     /** Covers a node's restart. On a fast chain it also covers the blocks that pass while a relay's report travels. */
     static final long GRACE_MS = TimeUnit.SECONDS.toMillis(30);
 
     static final int LAG = 3;
 
-    private static final int MOST_NAMED = 3;
-
-    private enum Fault {
+    enum Fault {
         RELAY_DOWN,
         DOWN,
         BEHIND
     }
 
     /** @param relay null for a node that the members dial */
-    private record Unfit(Fault fault, String relay, String host) {
+    record Unfit(Fault fault, String relay, String host) {
         String place() {
             return relay == null ? "on " + host : "behind relay " + relay;
         }
@@ -55,26 +50,25 @@ public final class StandbyNodes {
     private final long newestHeight;
     private final long newestSignedMs;
 
-    private StandbyNodes(ChainEvidence chain) {
+    StandbyNodes(ChainEvidence chain) {
         this.chain = chain;
         this.newestHeight = chain.links().stream()
                 .filter(HeldLink::signs)
-                .flatMap(link -> askedHeight(link).stream())
+                .flatMap(link -> link.askedHeight().stream())
                 .reduce(0L, Math::max);
         this.newestSignedMs = chain.lastSignedMs().orElse(0L);
     }
 
     /** One warning for each host and fault. A silent relay that is still in the report has a warning of its own. */
-    static List<Problem> warnings(ClusterReport report, List<ChainEvidence> chains) {
+    static List<Problem> warnings(ClusterReport report) {
         Map<Unfit, List<String>> found =
                 new TreeMap<>(Comparator.comparing(Unfit::place).thenComparing(Unfit::fault));
-        for (ChainEvidence chain : chains) {
-            new StandbyNodes(chain)
-                    .unfit(report).stream()
-                            .distinct()
-                            .filter(node -> node.fault() != Fault.RELAY_DOWN || !isHeardOf(report, node.relay()))
-                            .forEach(node -> found.computeIfAbsent(node, first -> new ArrayList<>())
-                                    .add(chain.id()));
+        for (ChainJudge chain : report.assessment().judges()) {
+            chain.unfitStandbys().stream()
+                    .distinct()
+                    .filter(node -> node.fault() != Fault.RELAY_DOWN || !isHeardOf(report, node.relay()))
+                    .forEach(node -> found.computeIfAbsent(node, first -> new ArrayList<>())
+                            .add(chain.evidence().id()));
         }
         return found.entrySet().stream()
                 .map(entry -> warning(entry.getKey(), entry.getValue())
@@ -83,20 +77,12 @@ public final class StandbyNodes {
                 .toList();
     }
 
-    /** For each chain, how many of its nodes are down or behind while another one signs. */
-    public static Map<String, Integer> countUnfit(ClusterReport report) {
-        return ChainEvidence.all(report).stream()
-                .collect(Collectors.toMap(
-                        ChainEvidence::id,
-                        chain -> new StandbyNodes(chain).unfit(report).size()));
-    }
-
     /** With several keys, the nodes may belong to different validators. */
     private boolean isJudged() {
         return chain.signs() && chain.inUse().size() == 1;
     }
 
-    private List<Unfit> unfit(ClusterReport report) {
+    List<Unfit> unfit(ClusterReport report) {
         if (!isJudged()) {
             return List.of();
         }
@@ -139,7 +125,7 @@ public final class StandbyNodes {
     private boolean keepsUp(HeldLink link) {
         return link.signedMs().filter(age -> age - newestSignedMs < GRACE_MS).isPresent()
                 || (link.admitted()
-                        && askedHeight(link)
+                        && link.askedHeight()
                                 .filter(height -> newestHeight - height <= LAG)
                                 .isPresent());
     }
@@ -161,11 +147,7 @@ public final class StandbyNodes {
     }
 
     private static String relayOf(HeldLink link) {
-        return link.holder().kind() == HolderKind.RELAY ? link.holder().name() : null;
-    }
-
-    static Optional<Long> askedHeight(HeldLink link) {
-        return PositionText.read(link.link().lastAsked()).map(HeightRoundStep::height);
+        return link.relayed() ? link.holder().name() : null;
     }
 
     private static boolean isHeardOf(ClusterReport report, String relay) {
@@ -173,9 +155,7 @@ public final class StandbyNodes {
     }
 
     private static Problem warning(Unfit node, List<String> chains) {
-        int more = chains.size() - MOST_NAMED;
-        String names = String.join(", ", chains.subList(0, Math.min(chains.size(), MOST_NAMED)))
-                + (more > 0 ? " and " + more + " more" : "");
+        String names = ChainSummary.firstOf(chains);
         String standby = chains.size() == 1
                 ? "the standby node of " + names + " " + node.place() + " is "
                 : "the standby nodes of " + names + " " + node.place() + " are ";

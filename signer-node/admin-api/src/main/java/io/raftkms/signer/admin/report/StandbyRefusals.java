@@ -3,14 +3,10 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.link.UnsignedRequests;
-import io.raftkms.signer.signing.reason.HolderKind;
-import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Takes the refusals that are normal with several nodes out of the links of a report. It needs only what members and
@@ -29,15 +25,7 @@ import java.util.stream.Collectors;
 final class StandbyRefusals {
     private StandbyRefusals() {}
 
-    static List<HeldLink> removeFrom(List<HeldLink> links) {
-        Map<String, List<HeldLink>> chains =
-                links.stream().collect(Collectors.groupingBy(one -> one.link().chainId()));
-        return links.stream()
-                .map(one -> cleared(one, chains.get(one.link().chainId())))
-                .toList();
-    }
-
-    private static HeldLink cleared(HeldLink link, List<HeldLink> ofChain) {
+    static HeldLink cleared(HeldLink link, List<HeldLink> ofChain) {
         List<HeldLink> others =
                 ofChain.stream().filter(one -> !node(one).equals(node(link))).toList();
         Predicate<UnsignedRequests> isNormal = refusal ->
@@ -53,7 +41,7 @@ final class StandbyRefusals {
     /** The links of several members to one address, and the copies of a relay, are one node. */
     private static List<String> node(HeldLink link) {
         String address = link.link().validator();
-        boolean local = link.holder().kind() == HolderKind.RELAY || address.startsWith("unix://");
+        boolean local = link.relayed() || address.startsWith("unix://");
         return List.of(local ? link.holder().name() : "", address);
     }
 
@@ -84,7 +72,7 @@ final class StandbyRefusals {
         Optional<HeightRoundStep> asked = refusal.request().asked();
         return !refusedToo
                 && asked.isPresent()
-                && PositionText.read(other.link().lastAsked())
+                && other.asked()
                         .filter(reached -> reached.compareTo(asked.get()) >= 0)
                         .isPresent();
     }

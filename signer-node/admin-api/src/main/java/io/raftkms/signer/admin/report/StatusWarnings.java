@@ -1,19 +1,14 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.api.KeyReport;
-import io.raftkms.signer.admin.report.ChainEvidence.HeldKey;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,82 +21,38 @@ import java.util.stream.Stream;
  * them for nothing else. Newer copies read {@link KeyGaps}.
  */
 final class StatusWarnings {
-    /** The lines of these warnings have only the cause. */
-    private static final Set<ProblemCode> BRIEF =
-            Set.of(ProblemKind.UNKNOWN, ProblemKind.RELAY_SILENT, ProblemKind.DRILL, ProblemKind.NO_SPARE);
 
     private final ClusterReport report;
-    private final List<ChainEvidence> chains;
-    private final Tolerance tolerance;
+    private final Assessment cluster;
     private final Connections connections;
     private final List<Problem> warnings = new ArrayList<>();
-    private final Set<String> cannotSign = new TreeSet<>();
-    private final Set<String> withMistypedChain = new TreeSet<>();
 
-    private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
+    StatusWarnings(ClusterReport report) {
         this.report = report;
-        this.chains = chains;
-        this.tolerance = new Tolerance(report);
-        this.connections = new Connections(report.self(), report.members());
+        this.cluster = report.assessment();
+        this.connections = cluster.connections();
     }
 
-    /** One sentence for each warning. */
-    static List<Advice> of(ClusterReport report, List<ChainEvidence> chains) {
-        return all(report, chains).stream()
-                .map(report::complete)
-                .map(StatusWarnings::line)
-                .toList();
-    }
-
-    private static Advice line(Problem warning) {
-        List<Remedy> steps = warning.advice().remedies();
-        return BRIEF.contains(warning.code())
-                ? Advice.of(warning.cause())
-                        .then(steps.stream().filter(step -> !step.optional()).toList())
-                : Advice.of(warning).then(steps);
-    }
-
-    static List<Problem> all(ClusterReport report, List<ChainEvidence> chains) {
-        StatusWarnings found = new StatusWarnings(report, chains);
+    /** Call it once. */
+    List<Problem> all() {
         // Without a leader, the fault of the cluster names the connections.
         if (report.leader() != null) {
-            report.answering().forEach(found::ofConnectionsTo);
+            report.answering().forEach(this::ofConnectionsTo);
         }
-        report.answering().forEach(found::ofMember);
-        report.relays().forEach(relay -> found.warnings.addAll(RelayWarnings.of(report, relay)));
-        found.warnings.addAll(StandbyNodes.warnings(report, chains));
-        chains.forEach(chain -> found.ofChain(chain, problem -> found.warnings.add(problem.ofChain(chain.id()))));
-        StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
-        found.warnings.addAll(SiteWarnings.of(report));
-        return found.warnings;
-    }
-
-    static KeyGaps keyGaps(ClusterReport report) {
-        StatusWarnings found = new StatusWarnings(report, ChainEvidence.all(report));
-        report.answering().forEach(found::ofMember);
-        return new KeyGaps(
-                List.copyOf(found.cannotSign),
-                List.copyOf(found.withMistypedChain),
-                found.tolerance.shares().stream().anyMatch(key -> found.tolerance.mayFail(key) < 0));
-    }
-
-    /**
-     * Whether the chain is a mistyped id: nothing is enrolled on it, and each member that has it lacks the same key on a
-     * chain on which other members use that key.
-     */
-    static boolean isMistyped(ChainEvidence chain, List<ChainEvidence> all) {
-        return !chain.isDefined()
-                && chain.keys().isEmpty()
-                && !chain.held().isEmpty()
-                && chain.held().stream().allMatch(own -> all.stream().anyMatch(meant -> isMeant(meant, own)));
-    }
-
-    private static boolean isMeant(ChainEvidence chain, HeldKey own) {
-        String publicKey = own.key().publicKey();
-        // The first test is only for speed: with many chains, nearly all fail it.
-        return chain.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey))
-                && chain.heldBy(own.member(), publicKey).isEmpty()
-                && chain.inUse().stream().anyMatch(key -> key.publicKey().equals(publicKey));
+        report.answering().forEach(this::ofMember);
+        report.relays().forEach(relay -> warnings.addAll(RelayWarnings.of(report, relay)));
+        warnings.addAll(StandbyNodes.warnings(report));
+        cluster.judges().forEach(this::ofChain);
+        StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(warnings::add));
+        connections
+                .drill()
+                .map(this::ofDrill)
+                .ifPresent(drill -> warnings.add(ProblemKind.DRILL.seen(drill, "wait for the drill to end")));
+        // Without witnesses, the number of members that answer tells the same.
+        if (report.leader() != null && report.members().stream().anyMatch(ClusterReport.Member::witness)) {
+            report.keys().forEach(this::ofLastSigner);
+        }
+        return warnings;
     }
 
     static String silence(String relay, String host, long heardMs) {
@@ -135,62 +86,68 @@ final class StatusWarnings {
                                     + " and the other members"
                             : "fix the connections of " + name + " that this status lists"));
         }
-        List<String> mistyped = chains.stream()
-                .filter(chain ->
-                        chain.held().stream().anyMatch(own -> own.member().equals(name)))
-                .filter(chain -> isMistyped(chain, chains))
-                .map(ChainEvidence::id)
-                .toList();
+        List<String> mistyped = cluster.mistypedOn(name);
         mistyped.forEach(chain -> warnings.add(ProblemKind.CONFIGURATION.seen(
                 "member " + name + ": no key is enrolled on chain " + chain,
                 "If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
                 Remedy.run("reload").onMember(name))));
-        if (!mistyped.isEmpty()) {
-            withMistypedChain.add(name);
-        }
-        if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
-            return;
-        }
-        for (ChainEvidence chain : chains) {
-            boolean lacks = needed(chain)
-                    .anyMatch(key -> chain.heldBy(name, key.publicKey())
-                            .filter(MemberFacts.Key::usable)
-                            .isEmpty());
-            boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
-            if (lacks && chain.isDefined() && !holds) {
-                cannotSign(
-                        name,
-                        chain,
-                        "it lacks the enrolled key",
-                        new DefinedTroubles(report, chain).supply(List.of(name)));
-            } else if (lacks) {
-                cannotSign(
-                        name,
-                        chain,
-                        "it lacks the enrolled key, or the key does not work",
-                        Advice.of(
-                                "Test the key on that member: ",
-                                Remedy.run("doctor").onMember(name).asOptional()));
-            } else if (needed(chain)
-                    .flatMap(key -> tolerance.holders(key.publicKey()).stream())
-                    .anyMatch(key -> tolerance.lacksShare(name, key))) {
-                // The member's own test of the key may be older than the others' shares.
-                cannotSign(
-                        name,
-                        chain,
-                        "it has no share that matches the other members' shares",
-                        Advice.of(
-                                "unless a resharing is under way, repair that share; see docs/threshold-keys.md#repair-a-lost-share"));
+        if (mistyped.isEmpty() && member.holdsKeys()) {
+            for (ChainEvidence chain : cluster.evidence()) {
+                if (!needed(chain).map(cluster.keys()::signers).allMatch(signers -> signers.contains(name))) {
+                    warnings.add(cannotSign(name, chain).ofChain(chain.id()).ofMember(name));
+                }
             }
         }
     }
 
-    private void cannotSign(String member, ChainEvidence chain, String why, Advice advice) {
-        cannotSign.add(member);
-        warnings.add(ProblemKind.MEMBER_LACKS_KEY
-                .seen("member " + member + " cannot sign for chain " + chain.id() + ": " + why, advice)
-                .ofChain(chain.id())
-                .ofMember(member));
+    private Problem cannotSign(String member, ChainEvidence chain) {
+        String cannot = "member " + member + " cannot sign for chain " + chain.id() + ": ";
+        if (chain.isDefined() && !chain.holders().contains(member)) {
+            return ProblemKind.MEMBER_LACKS_KEY.seen(
+                    cannot + "it lacks the enrolled key", new DefinedTroubles(report, chain).supply(List.of(member)));
+        }
+        return needed(chain).allMatch(key -> row(key).working().contains(member))
+                ? ProblemKind.MEMBER_LACKS_KEY.seen(
+                        cannot + "it has no share that matches the other members' shares",
+                        "unless a resharing is under way, repair that share; see docs/threshold-keys.md#repair-a-lost-share")
+                : ProblemKind.MEMBER_LACKS_KEY.seen(
+                        cannot + "it lacks the enrolled key, or the key does not work",
+                        "Test the key on that member: ",
+                        Remedy.run("doctor").onMember(member).asOptional());
+    }
+
+    private KeyTable.Row row(KeyReport key) {
+        return cluster.keys().row(key.chainId(), key.publicKey());
+    }
+
+    private void ofLastSigner(KeyReport key) {
+        List<String> able = cluster.keys().signers(key);
+        if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
+            Problem alone = ProblemKind.NO_SPARE.seen(
+                    "only member " + able.get(0) + " still has the key of chain " + key.chainId()
+                            + ". If that member fails, signing stops, because a witness has no key",
+                    "bring back the other members with the key, or replace them; see docs/members.md#replace-a-member");
+            warnings.add(alone.ofChain(key.chainId()));
+        }
+    }
+
+    /** A member forgets a drill when it restarts, and the others go on counting its seconds. */
+    private String ofDrill(MemberFacts.Drill drill) {
+        List<String> restarted = report.answering().stream()
+                .filter(member -> drill.members().contains(member.name())
+                        && member.facts().drill() == null)
+                .map(ClusterReport.Member::name)
+                .toList();
+        List<String> silent = drill.members().stream()
+                .filter(name -> !restarted.contains(name))
+                .toList();
+        String back = String.join(", ", restarted) + " of site " + drill.site() + " is no longer silent";
+        if (silent.isEmpty()) {
+            return "drill: " + back + "; a restart ends the silence early";
+        }
+        return "drill: " + new MemberFacts.Drill(drill.site(), silent, drill.secondsLeft()).sentence()
+                + ", and then returns automatically. To end a member's silence now, restart that member"
+                + (restarted.isEmpty() ? "" : "; " + back);
     }
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
@@ -201,18 +158,20 @@ final class StatusWarnings {
                                 && unused.publicKey().equals(key.publicKey())));
     }
 
-    private void ofChain(ChainEvidence chain, Consumer<Problem> warn) {
+    private void ofChain(ChainJudge judge) {
+        ChainEvidence chain = judge.evidence();
+        Consumer<Problem> warn = problem -> warnings.add(problem.ofChain(chain.id()));
         chain.definedOn().forEach((member, said) -> said.problemsOn(member).forEach(warn));
         DefinedTroubles defined = new DefinedTroubles(report, chain);
         defined.differentIdentities().ifPresent(warn);
         defined.lacksNextKey().ifPresent(warn);
-        NetworkTroubles networks = new NetworkTroubles(report, chain);
-        networks.warnings().forEach(warn);
+        NetworkTroubles networks = judge.networks();
+        networks.warnings(judge.status()).forEach(warn);
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
-                        .anyMatch(own -> chain.inUse().stream()
-                                .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
-                                        .isPresent()));
+                        .flatMap(row -> row.holders().stream())
+                        .anyMatch(member -> chain.inUse().stream()
+                                .allMatch(key -> row(key).holders().contains(member)));
         if (secondKey) {
             warn.accept(ChainState.NOT_ENROLLED.seen(
                     "another key of chain " + chain.id() + " is configured, but not enrolled",

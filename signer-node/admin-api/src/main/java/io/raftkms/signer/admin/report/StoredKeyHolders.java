@@ -54,9 +54,7 @@ public record StoredKeyHolders(
     }
 
     private static List<String> holding(Map<String, StoredKeyFacts> said, String... kinds) {
-        return said.keySet().stream()
-                .filter(name -> Arrays.asList(kinds).contains(said.get(name).held()))
-                .toList();
+        return KeyTable.where(said, key -> Arrays.asList(kinds).contains(key.held()));
     }
 
     /** The command that gives the key, or an empty share file, to the members that lack it. */

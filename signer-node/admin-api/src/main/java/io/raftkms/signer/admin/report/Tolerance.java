@@ -1,7 +1,6 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.signer.admin.api.KeyReport;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,8 +27,6 @@ import java.util.function.Predicate;
  * count.
  */
 public final class Tolerance {
-    /** A member can answer for its status while Raft hangs there. The leader sends heartbeats far more often than this. */
-    private static final Duration UNHEARD = Duration.ofSeconds(10);
 
     /**
      * Signing needs some of these members.
@@ -72,17 +69,17 @@ public final class Tolerance {
             List<FittingShares> shares) {}
 
     private final List<ClusterReport.Member> live;
-    private final List<FittingShares> shares;
+    private final KeyTable keys;
     private final Connections connections;
     private final Need majority;
     private final Need allKeys;
     private final List<Need> needs = new ArrayList<>();
 
-    public Tolerance(ClusterReport report) {
+    Tolerance(ClusterReport report, KeyTable keys, Connections connections) {
+        this.keys = keys;
+        this.connections = connections;
         List<ClusterReport.Member> voters = report.voters();
-        live = voters.stream().filter(one -> takesPart(one, report)).toList();
-        connections = new Connections(report.self(), report.members());
-        shares = FittingShares.all(report, liveNames(one -> true));
+        live = voters.stream().filter(one -> keys.isLive(one.name())).toList();
         int required = voters.size() / 2 + 1;
         majority = new Need(
                 ToleranceKind.MAJORITY,
@@ -104,7 +101,7 @@ public final class Tolerance {
                 needOf(key, possible).ifPresent(need -> {
                     needs.add(need);
                     // A fitting share helps the leader, but its holder can lead only if the key works there.
-                    List<String> signers = new ArrayList<>(SiteWarnings.signers(live, key));
+                    List<String> signers = new ArrayList<>(keys.signers(key));
                     signers.retainAll(need.able());
                     if (!signers.isEmpty()) {
                         complete.retainAll(signers);
@@ -130,27 +127,13 @@ public final class Tolerance {
         }
     }
 
-    private static boolean takesPart(ClusterReport.Member member, ClusterReport report) {
-        if (member.facts() == null) {
-            return false;
-        }
-        if (report.leader() == null || report.leader().equals(member.name())) {
-            return true;
-        }
-        boolean unheard = report.leader().equals(report.self())
-                && member.lastHeardMs() != null
-                && member.lastHeardMs() > UNHEARD.toMillis();
-        return !unheard && !"".equals(member.facts().follows());
-    }
-
     private Optional<Need> needOf(KeyReport key, int possible) {
-        MemberFacts.Key usable = new MemberFacts.Key(key.chainId(), key.publicKey(), true);
-        List<String> whole = liveNames(one -> !one.witness()
-                && one.facts().keys().contains(usable)
+        List<String> signers = keys.signers(key);
+        List<String> whole = liveNames(one -> signers.contains(one.name())
                 && one.facts().share(key.publicKey()).isEmpty());
         String chain = "chain " + key.chainId() + " needs ";
         // While a cluster changes to shares, the whole keys sign until enough shares fit.
-        return holders(key.publicKey())
+        return keys.shares(key.publicKey())
                 .filter(holders -> holders.spare() >= 0 || whole.isEmpty())
                 .map(holders -> new Need(
                         ToleranceKind.SHARES,
@@ -224,21 +207,9 @@ public final class Tolerance {
                 : unmet;
     }
 
-    /** All threshold keys, also those that are not enrolled. */
-    public List<FittingShares> shares() {
-        return shares;
-    }
-
-    /** Empty if no member that answers has a share file of this key. */
-    public Optional<FittingShares> holders(String publicKey) {
-        return shares.stream().filter(key -> key.publicKey().equals(publicKey)).findFirst();
-    }
-
-    /** Whether a member is known to have no share that fits. Only enough fitting shares can show that. */
-    public boolean lacksShare(String member, FittingShares key) {
-        return key.spare() >= 0
-                && majority.able().contains(member)
-                && !key.fitting().contains(member);
+    /** The members that could lead, and sign with every key. */
+    List<String> leaders() {
+        return allKeys.able();
     }
 
     Summary summary() {
@@ -262,7 +233,7 @@ public final class Tolerance {
                 neededFor(need -> need.able().size() < need.possible()),
                 neededFor(need -> need.possible() <= need.required()),
                 sites,
-                shares);
+                keys.shares());
     }
 
     private List<String> neededFor(Predicate<Need> which) {

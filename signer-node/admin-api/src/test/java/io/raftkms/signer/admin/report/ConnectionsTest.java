@@ -163,11 +163,11 @@ class ConnectionsTest {
             assertThat(problem.cause()).contains("c:26670");
             assertNoStart(problem);
         });
-        assertThat(Overview.awaitsFirstProbes(cluster.report())).isTrue();
+        assertThat(cluster.report().assessment().awaitsFirstProbes()).isTrue();
 
         cluster.drain();
         assertThat(problems()).extracting(ProblemReport::member).containsExactly("c");
-        assertThat(Overview.awaitsFirstProbes(cluster.report())).isFalse();
+        assertThat(cluster.report().assessment().awaitsFirstProbes()).isFalse();
     }
 
     @Test

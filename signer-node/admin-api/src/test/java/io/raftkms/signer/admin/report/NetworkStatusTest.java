@@ -58,7 +58,7 @@ class NetworkStatusTest {
                 .startsWith("set network = \"celestia\" in the chain's [[chain]] table on members a, b")
                 .contains("cometbft instead")
                 .endsWith("raftkms reload -c /a/raftkms.toml");
-        assertThat(report().unready()).isPresent();
+        assertThat(report().assessment().unready()).isPresent();
         assertThat(report().verdict().signing()).isFalse();
         assertThat(report().verdict().warnings()).isEmpty();
 
@@ -84,7 +84,7 @@ class NetworkStatusTest {
         publicKey = UNCOMPRESSED_KEY;
         links.put("a", link("dialing", null, null, null));
         assertThat(line().cause()).contains("network = \"polygon\"", "its key", "no node of mocha-4");
-        assertThat(SigningVerdict.lost(report())).isPresent();
+        assertThat(report().assessment().lostVotes()).isPresent();
     }
 
     @Test
@@ -97,12 +97,12 @@ class NetworkStatusTest {
             older.clear();
             older.addAll(notUpgraded);
             assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
-            assertThat(report().unready()).isEmpty();
-            assertThat(SigningVerdict.lost(report())).isEmpty();
+            assertThat(report().assessment().unready()).isEmpty();
+            assertThat(report().assessment().lostVotes()).isEmpty();
         }
         finalized = true;
-        assertThat(report().unready()).isPresent();
-        assertThat(SigningVerdict.lost(report())).isEmpty();
+        assertThat(report().assessment().unready()).isPresent();
+        assertThat(report().assessment().lostVotes()).isEmpty();
         assertThat(report().health().healthy()).isTrue();
     }
 
@@ -135,7 +135,7 @@ class NetworkStatusTest {
         assertThat(line().headline()).isEqualTo("chain chain-1 needs network = \"cometbft\"");
         assertThat(line().reason()).isEqualTo("wrong_network");
         assertThat(line().next()).contains("restart the node");
-        assertThat(SigningVerdict.lost(report())).isPresent();
+        assertThat(report().assessment().lostVotes()).isPresent();
 
         links.remove("a");
         assertSigns();
@@ -365,12 +365,12 @@ class NetworkStatusTest {
 
         assertThat(line().chainState()).isEqualTo(ChainState.MOVED_OUT);
         assertThat(line().remedies()).isNotEmpty().allMatch(RemedyReport::optional);
-        assertThat(report().unready()).isEmpty();
+        assertThat(report().assessment().unready()).isEmpty();
     }
 
     private void assertSigns() {
         assertThat(report().sentence()).startsWith("SIGNING");
-        assertThat(report().unready()).isEmpty();
+        assertThat(report().assessment().unready()).isEmpty();
         assertThat(report().verdict().warnings()).isEmpty();
     }
 
@@ -445,7 +445,8 @@ class NetworkStatusTest {
         List<ClusterReport.Member> members =
                 Stream.of("a", "b").map(this::member).toList();
         List<KeyReport> keys = enrolled ? List.of(key) : List.of();
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null);
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null, null);
     }
 
     private ClusterReport.Member member(String name) {

@@ -195,8 +195,8 @@ class OverviewTest {
                 .disk(new MemberFacts.Disk(1, MemberFacts.Disk.FLOOR, slow.cause()));
         MemberFacts said = (older ? facts : facts.problems(List.of(expires, slow))).build();
         ClusterReport.Member member = new ClusterReport.Member("a", "0a", "a:1", "leader", true, 0L, 0L, said, false);
-        ClusterReport report =
-                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), List.of(), null, null);
+        ClusterReport report = new ClusterReport(
+                true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), List.of(), null, null, null);
 
         List<ProblemReport> problems = report.overview().problems();
 
@@ -236,7 +236,7 @@ class OverviewTest {
         assertThat(cluster.report().overview().problems())
                 .extracting(ProblemReport::code)
                 .containsExactly("rpc_failing");
-        assertThat(cluster.stopNode(CHAIN).report().commitLines()).isEmpty();
+        assertThat(cluster.stopNode(CHAIN).report().assessment().commitLines()).isEmpty();
 
         cluster.findInCommits("ALARM: RK-2515 chain chain-1: a foreign signature");
         assertThat(cluster.report().overview().problems())

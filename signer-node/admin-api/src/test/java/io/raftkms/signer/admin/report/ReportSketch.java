@@ -104,6 +104,7 @@ final class ReportSketch {
                 members.stream().map(this::member).toList(),
                 keys,
                 List.of(),
+                null,
                 null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }

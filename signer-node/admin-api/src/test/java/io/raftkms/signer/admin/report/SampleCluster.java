@@ -181,7 +181,8 @@ public final class SampleCluster {
                 members,
                 chains.stream().filter(ledger::containsKey).map(ledger::get).toList(),
                 List.of(),
-                ClusterHealth.of(led ? Optional.empty() : Optional.of(NotReady.noLeader("a", members, true))));
+                ClusterHealth.of(led ? Optional.empty() : Optional.of(NotReady.noLeader("a", members, true))),
+                null);
     }
 
     private ClusterReport.Member member(String name) {

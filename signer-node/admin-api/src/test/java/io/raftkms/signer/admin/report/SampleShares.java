@@ -48,7 +48,7 @@ public final class SampleShares {
                 .map(name -> member(name, traits.get(name), threshold, fitting))
                 .toList();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of(), null);
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of(), null, null);
     }
 
     private static ClusterReport.Member member(String name, List<String> is, int threshold, List<String> fitting) {

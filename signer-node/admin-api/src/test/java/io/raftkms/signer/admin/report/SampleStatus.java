@@ -43,6 +43,7 @@ public final class SampleStatus {
                                 "c", "000000000000000c", "10.0.0.13:26670", "unknown", false, null, null, null, false)),
                 List.of(key("chain-1", publicKey, "enrolled")),
                 List.of(),
+                null,
                 null);
     }
 
@@ -68,7 +69,8 @@ public final class SampleStatus {
                 .toList();
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "10.0.0.11:26670", "leader", true, 7L, null, facts, false);
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), keys, List.of(), null);
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), keys, List.of(), null, null);
     }
 
     /** The same cluster, as another member than the leader shows it. */
@@ -87,6 +89,7 @@ public final class SampleStatus {
                 ready.members(),
                 ready.keys(),
                 ready.unusedKeys(),
+                null,
                 null);
     }
 
@@ -106,6 +109,7 @@ public final class SampleStatus {
                 ready.members(),
                 ready.keys(),
                 ready.unusedKeys(),
+                null,
                 null);
     }
 

@@ -75,7 +75,7 @@ class SigningVerdictTest {
         assertThat(report.verdict().headline())
                 .isEqualTo(
                         "NOT SIGNING: every vote of chain-1 is refused: the node asks for a height far above the mark");
-        assertThat(SigningVerdict.lost(report)).isPresent();
+        assertThat(report.assessment().lostVotes()).isPresent();
     }
 
     /** Whoever lowers the mark then may sign twice. */
@@ -101,7 +101,7 @@ class SigningVerdictTest {
 
         assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit");
         assertThat(report.verdict().warnings()).singleElement().asString().contains("height regression");
-        assertThat(SigningVerdict.lost(report)).isEmpty();
+        assertThat(report.assessment().lostVotes()).isEmpty();
     }
 
     @Test
@@ -304,7 +304,7 @@ class SigningVerdictTest {
 
         assertThat(report.chains()).extracting(ChainStatus::chainState).containsExactly(ChainState.REFUSED);
         assertThat(report.verdict().signing()).isFalse();
-        assertThat(SigningVerdict.lost(report)).isEmpty();
+        assertThat(report.assessment().lostVotes()).isEmpty();
     }
 
     @Test
@@ -398,7 +398,8 @@ class SigningVerdictTest {
                 .map(one -> new ClusterReport.Member(
                         one != null ? "a" : "b", "0a", "a:26670", "leader", one != null, null, null, one, false))
                 .toList();
-        return new ClusterReport(ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of(), null);
+        return new ClusterReport(
+                ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of(), null, null);
     }
 
     private static ClusterReport report(
@@ -408,7 +409,8 @@ class SigningVerdictTest {
             String leader,
             List<ClusterReport.Member> members,
             List<KeyReport> keys) {
-        return new ClusterReport(ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of(), null);
+        return new ClusterReport(
+                ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of(), null, null);
     }
 
     /**

@@ -9,7 +9,6 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -59,7 +58,7 @@ class StandbyNodesTest {
 
         assertThat(report.chain("one").orElseThrow().chainState()).as(name).isEqualTo(ChainState.SIGNING);
         assertThat(report.verdict().warnings()).hasSize(unfit);
-        assertThat(StandbyNodes.countUnfit(report)).isEqualTo(Map.of("one", unfit));
+        assertThat(report.assessment().unfitStandbys("one")).isEqualTo(unfit);
         assertThat(depending(report, "val-1", report).isEmpty()).isEqualTo(canTakeOver);
         assertThat(depending(report, "val-2", report)).isEmpty();
     }
@@ -154,7 +153,7 @@ class StandbyNodesTest {
             assertThat(warnings(report))
                     .singleElement()
                     .satisfies(warning -> assertThat(warning.remedies()).contains(Remedy.startRelay("val-2")));
-            assertThat(StandbyNodes.countUnfit(report)).isEqualTo(Map.of("one", 1));
+            assertThat(report.assessment().unfitStandbys("one")).isEqualTo(1);
         }
     }
 
@@ -186,7 +185,7 @@ class StandbyNodesTest {
     }
 
     private static List<Advice> warnings(ClusterReport report) {
-        return StatusWarnings.of(report, ChainEvidence.all(report));
+        return report.assessment().warnings().map(SigningVerdict::line).toList();
     }
 
     private static LinkFacts link(
@@ -246,6 +245,7 @@ class StandbyNodesTest {
                 .toList();
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false);
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), keys, List.of(), null);
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), keys, List.of(), null, null);
     }
 }

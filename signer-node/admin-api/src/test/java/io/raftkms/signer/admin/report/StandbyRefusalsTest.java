@@ -117,6 +117,6 @@ class StandbyRefusalsTest {
                 .guesses(null)
                 .build();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(leader), List.of(key), List.of(), null);
+                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(leader), List.of(key), List.of(), null, null);
     }
 }

@@ -92,6 +92,6 @@ class StoredKeyHoldersTest {
                     name, "0" + name, name + ":26670", "follower", up, null, 0L, up ? facts : null, false));
         }
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(), List.of(), null);
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(), List.of(), null, null);
     }
 }

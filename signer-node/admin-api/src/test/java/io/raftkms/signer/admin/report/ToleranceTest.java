@@ -97,7 +97,8 @@ class ToleranceTest {
             members.add(new ClusterReport.Member(
                     name, "0" + name, name + ":26670", member.role(), true, null, 0L, facts, false));
         }
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null);
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null, null);
     }
 
     @Test

@@ -48,7 +48,7 @@ class UnfinishedProceduresTest {
 
         cluster.keys.set(0, key(new LedgerReport.Mark(12, 0, "precommit"), 2, "enrolled", false, false));
         cluster.links.add(link("tcp://10.0.0.5:26658", "12/0/precommit", 500L, null));
-        assertThat(cluster.report().unfinishedRecoveries()).isEmpty();
+        assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
     }
 
@@ -56,16 +56,16 @@ class UnfinishedProceduresTest {
     void recoveredChainThatIsPausedSealedOrRemovedIsFinished() {
         recover();
         cluster.keys.add(key(FLOOR, 0, "paused", true, false));
-        assertThat(cluster.report().unfinishedRecoveries()).isEmpty();
+        assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         assertThat(cluster.verdict()).isEqualTo(Verdict.DEGRADED);
 
         cluster.keys.set(0, key(FLOOR, 0, KeyReport.SEALED, true, true));
-        assertThat(cluster.report().unfinishedRecoveries()).isEmpty();
+        assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
 
         cluster.keys.clear();
         cluster.removed = true;
-        assertThat(cluster.report().unfinishedRecoveries()).isEmpty();
+        assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
     }
 
@@ -78,7 +78,7 @@ class UnfinishedProceduresTest {
             assertThat(cluster.verdict()).isEqualTo(Verdict.DOWN);
             assertThat(cluster.steps())
                     .containsExactly("state import --chain-id chain-1 state/chain-1-" + ADDRESS + ".json");
-            assertThat(cluster.report().unfinishedRecoveries()).isEmpty();
+            assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         }
         cluster.removed = true;
         assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
@@ -107,7 +107,7 @@ class UnfinishedProceduresTest {
         assertThat(cluster.verdict()).isEqualTo(Verdict.DEGRADED);
         assertThat(cluster.steps()).containsExactly(TAKE_OVER);
         assertThat(cluster.line().chainState()).isEqualTo(ChainState.PREPARED);
-        assertThat(cluster.report().unready()).isEmpty();
+        assertThat(cluster.report().assessment().unready()).isEmpty();
     }
 
     @Test
@@ -178,7 +178,7 @@ class UnfinishedProceduresTest {
     private void assertUnfinishedRecovery() {
         ClusterReport report = cluster.report();
         assertThat(report.overview().severity()).isEqualTo(Verdict.DOWN);
-        assertThat(report.unfinishedRecoveries()).containsExactly(CHAIN);
+        assertThat(report.assessment().unfinishedRecoveries()).containsExactly(CHAIN);
         assertThat(report.verdict().signing()).isFalse();
         assertThat(report.health().healthy()).isTrue();
     }

@@ -37,7 +37,7 @@ public final class ClusterDrainCommand extends DrainingCommand {
     @Override
     protected DrainReport ask(MemberConnection connection) {
         ClusterReport status = connection.status();
-        List<Tolerance.Need> unmet = new Tolerance(status).without(List.of(status.self()));
+        List<Tolerance.Need> unmet = status.assessment().tolerance().without(List.of(status.self()));
         String outage = "signing stops while " + status.self() + " is down: ";
         for (Tolerance.Need need : unmet) {
             if (need.kind() == ToleranceKind.SHARES && !allowOutage) {

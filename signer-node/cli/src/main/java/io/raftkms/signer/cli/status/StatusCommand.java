@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
-import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -115,7 +114,7 @@ public final class StatusCommand extends BaseCommand {
                 report = connection.status();
             }
             Poller.Wait probes = environment.poller().start(FIRST_PROBES);
-            while (Overview.awaitsFirstProbes(report) && probes.again()) {
+            while (report.assessment().awaitsFirstProbes() && probes.again()) {
                 report = connection.status();
             }
             return report;
@@ -124,7 +123,7 @@ public final class StatusCommand extends BaseCommand {
 
     private static boolean isJoining(ClusterReport report) {
         return (report.leader() == null || report.appliedIndex() < report.commitIndex())
-                && new Connections(report.self(), report.members()).awaitsLeader();
+                && report.assessment().connections().awaitsLeader();
     }
 
     static List<String> lines(ClusterReport report, Overview overview) {

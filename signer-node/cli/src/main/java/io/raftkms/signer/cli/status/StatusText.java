@@ -36,7 +36,7 @@ final class StatusText {
     /** The whole status. */
     static List<String> of(ClusterReport report) {
         List<String> lines = new ArrayList<>();
-        lines.add(report.unready().map(NotReady::line).orElse("READY"));
+        lines.add(report.assessment().unready().map(NotReady::line).orElse("READY"));
         lines.add(report.summary().sentence());
         lines.add(health(report));
         lines.addAll(warnings(report));
@@ -93,7 +93,7 @@ final class StatusText {
     static List<String> warnings(ClusterReport report) {
         List<String> lines = new ArrayList<>();
         // These can be alarms, and top shows only the first lines.
-        lines.addAll(report.commitLines());
+        lines.addAll(report.assessment().commitLines());
         // The leader's own alarm ends with its process. The pause lasts.
         report.keys().stream()
                 .filter(key -> key.secondSigner() != null)
@@ -193,8 +193,8 @@ final class StatusText {
 
     /** For each threshold key who has which share, and how many more members may fail. */
     private static void addShares(ClusterReport report, List<String> lines) {
-        Tolerance tolerance = new Tolerance(report);
-        for (FittingShares key : tolerance.shares()) {
+        Tolerance tolerance = report.assessment().tolerance();
+        for (FittingShares key : report.assessment().keys().shares()) {
             int spare = tolerance.mayFail(key);
             lines.add("key " + key.address() + ": any " + key.threshold()
                     + " shares sign, " + key.fitting().size() + " answer and fit: "

@@ -55,7 +55,7 @@ public final class SampleMembers {
                     one.listener()));
         }
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of(), null);
+                true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of(), null, null);
     }
 
     public static String nonce(String name) {

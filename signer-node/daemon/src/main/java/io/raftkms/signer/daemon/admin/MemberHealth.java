@@ -27,7 +27,7 @@ final class MemberHealth {
             return Optional.of(member + " cannot sign: it lacks a working key or a matching share");
         }
         if (goal == Long.MAX_VALUE) {
-            if (report.answering().stream().noneMatch(other -> other.name().equals(report.leader()))) {
+            if (report.answering(report.leader()).isEmpty()) {
                 return Optional.of(member + " may be behind: the leader has not reported its progress");
             }
             goal = newestIndex(report);

@@ -59,7 +59,7 @@ final class StatusRoutes {
         return report.health()
                 .fault()
                 .map(Problem::cause)
-                .or(() -> Optional.of(report.unfinishedRecoveries())
+                .or(() -> Optional.of(report.assessment().unfinishedRecoveries())
                         .filter(chains -> !chains.isEmpty())
                         .map(chains -> "the recovery is unfinished for " + String.join(", ", chains)));
     }

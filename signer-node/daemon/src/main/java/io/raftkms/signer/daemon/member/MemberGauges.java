@@ -16,8 +16,6 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.ProblemKind;
-import io.raftkms.signer.admin.report.StandbyNodes;
-import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.daemon.metrics.GaugeReadings;
@@ -39,7 +37,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -185,33 +182,24 @@ final class MemberGauges {
 
     /** The answers of the status: whether the cluster is healthy, and whether each chain signs and can be read. */
     void ofStatus(Supplier<ClusterReport> status) {
-        Supplier<List<ChainStatus>> chains =
-                metrics.oncePerScrape(() -> status.get().chains());
+
         metrics.gauge(
                 MetricFamily.CLUSTER_HEALTHY.series(),
                 () -> status.get().health().healthy() ? 1 : 0);
         metrics.gauges(
                 MetricFamily.CHAIN_STATE,
-                readings -> chains.get()
-                        .forEach(chain -> readings.add(
-                                1, chain.chainId(), chain.chainState().word())));
+                readings -> status.get().chains().forEach(chain -> readings.add(1, chain.chainId(), chain.state())));
         Supplier<List<String>> withStandIn = metrics.oncePerScrape(() -> chainsWithStandIn(status.get()));
-        Map<MetricFamily, Predicate<ChainStatus>> flags = Map.of(
-                MetricFamily.CHAIN_RPC_FAILING,
-                chain -> chain.rpcTrouble() != null || withStandIn.get().contains(chain.chainId()),
-                MetricFamily.CHAIN_WAITING,
-                ChainStatus::waits);
-        flags.forEach((family, flag) -> metrics.gauges(
-                family,
-                readings -> chains.get().stream()
-                        .filter(chain -> chain.chainState().expected())
-                        .forEach(chain -> readings.add(flag.test(chain) ? 1 : 0, chain.chainId()))));
-        metrics.gauges(MetricFamily.STANDBY_NODES_UNFIT, readings -> {
-            Map<String, Integer> unfit = StandbyNodes.countUnfit(status.get());
-            chains.get().stream()
-                    .filter(chain -> chain.chainState().expected())
-                    .forEach(chain -> readings.add(unfit.get(chain.chainId()), chain.chainId()));
-        });
+        Map<MetricFamily, ToLongFunction<ChainStatus>> ofChain = Map.of(
+                MetricFamily.CHAIN_RPC_FAILING, chain -> chain.rpcTrouble() != null ? 1 : 0,
+                MetricFamily.CHAIN_WAITING, chain -> chain.waits() ? 1 : 0,
+                MetricFamily.STANDBY_NODES_UNFIT,
+                        chain -> status.get().assessment().unfitStandbys(chain.chainId()));
+        ofChain.forEach((family, value) -> metrics.gauges(family, readings -> {
+            for (ChainStatus chain : status.get().assessment().expected()) {
+                readings.add(value.applyAsLong(chain), chain.chainId());
+            }
+        }));
     }
 
     /** How many members may fail, as the leader's status says it. */
@@ -220,7 +208,7 @@ final class MemberGauges {
             ClusterReport report = status.get();
             // A single member never tolerates a failure, and an alert about that would never end.
             if (report.self().equals(report.leader()) && report.voters().size() > 1) {
-                readings.add(Math.max(0, new Tolerance(report).mayFail()));
+                readings.add(Math.max(0, report.assessment().tolerance().mayFail()));
             }
         });
     }

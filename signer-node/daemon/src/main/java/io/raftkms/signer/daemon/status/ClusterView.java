@@ -25,7 +25,6 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.admin.report.ProblemKind;
-import io.raftkms.signer.admin.report.SigningVerdict;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.PeerCall;
@@ -346,13 +345,14 @@ public final class ClusterView {
                 ClusterHealth.of(faults.health()
                         .or(() -> Optional.ofNullable(own.timeMs())
                                 .flatMap(time -> ExpiredCertificates.among(members, Instant.ofEpochMilli(time))))
-                        .map(why -> why.on(own.configuration()))));
+                        .map(why -> why.on(own.configuration()))),
+                null);
         boolean listens = member.group().listeners().contains(member.self());
         // Votes that are refused or lost now would be so again.
         return faults.vote()
                 .apply(report)
                 .map(why -> why.on(own.configuration()))
-                .or(() -> listens ? Optional.empty() : SigningVerdict.lost(report))
+                .or(() -> listens ? Optional.empty() : report.assessment().lostVotes())
                 .map(report::notReadyFor)
                 .orElse(report);
     }

@@ -14,7 +14,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
-import io.raftkms.signer.admin.report.KeyJudge;
 import io.raftkms.signer.admin.report.LackingKey;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.NotReady;
@@ -80,9 +79,7 @@ record MemberReadiness(
         Optional<Failure> needed =
                 replaced.or(() -> worse ? LackingKey.firstInUse(ledger, configured) : Optional.empty());
         Optional<Problem> mistyped = NotReady.mistyped(ledger, configured, enrolling);
-        // Another member leads if it can sign with more keys. Otherwise the leader signs no better than this one.
-        Optional<ClusterReport.Member> signer = leader.flatMap(id -> answering(id, members))
-                .or(() -> worse ? Optional.empty() : answering(member.self(), members));
+
         // A cluster whose chains are all prepared or removed has nothing to fix.
         boolean keyless = configured.isEmpty() && ledger.definitions().isEmpty();
         return new Faults(
@@ -90,12 +87,17 @@ record MemberReadiness(
                         .or(() -> leaderless),
                 report -> mistyped.or(() -> lacking.map(NotReady::lacking))
                         .or(() -> leaderless)
-                        .or(() -> keyless ? Optional.of(NotReady.noKey()) : ofKeys(report, signer, configured)));
+                        .or(() -> keyless ? Optional.of(NotReady.noKey()) : ofKeys(report, worse, configured)));
     }
 
-    private Optional<Problem> ofKeys(ClusterReport report, Optional<ClusterReport.Member> signer, List<KeyId> keys) {
-        KeyJudge judge = new KeyJudge(report, signer, enrolling);
-        return keys.stream().flatMap(key -> judge.find(key).stream()).findFirst();
+    private Optional<Problem> ofKeys(ClusterReport report, boolean worse, List<KeyId> keys) {
+        // Another member leads if it can sign with more keys. Otherwise the leader signs no better than this one.
+        Optional<ClusterReport.Member> signer =
+                report.answering(report.leader()).or(() -> worse ? Optional.empty() : report.answering(report.self()));
+
+        return keys.stream()
+                .flatMap(key -> report.assessment().ofKey(key, signer, enrolling).stream())
+                .findFirst();
     }
 
     /** Why this member takes no part in signing, whatever its keys are. */
@@ -113,11 +115,5 @@ record MemberReadiness(
     private boolean isInLog() {
         GroupConfiguration group = member.group();
         return group.index() >= 0 && group.ids().contains(member.self());
-    }
-
-    private static Optional<ClusterReport.Member> answering(MemberId id, List<ClusterReport.Member> members) {
-        return members.stream()
-                .filter(one -> one.name().equals(id.name()) && one.facts() != null)
-                .findFirst();
     }
 }

@@ -53,7 +53,7 @@ public final class ReadinessLog {
             return;
         }
         skipped = 0;
-        Optional<Problem> unready = report.unready();
+        Optional<Problem> unready = report.assessment().unready();
         if (firstLine.isNews(unready.map(Problem::headline))) {
             unready.ifPresentOrElse(cause -> LOG.warn("{}", NotReady.line(cause)), () -> LOG.info("READY"));
         }

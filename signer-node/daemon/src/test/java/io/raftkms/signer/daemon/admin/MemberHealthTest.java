@@ -50,6 +50,7 @@ class MemberHealthTest {
                 sample.members(),
                 sample.keys(),
                 List.of(),
+                null,
                 null);
     }
 }

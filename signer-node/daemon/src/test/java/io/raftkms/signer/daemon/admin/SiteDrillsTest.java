@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.Silence;
-import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.KeyReportBuilder;
+import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SiteLoss;
-import io.raftkms.signer.admin.report.SiteWarnings;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillReply;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillStep;
@@ -35,6 +35,7 @@ class SiteDrillsTest {
             .enrolment("")
             .state("enrolled")
             .guesses(null)
+            .mark(new LedgerReport.Mark(7, 0, "precommit"))
             .build();
 
     private final FakeMember member = new FakeMember();
@@ -94,7 +95,7 @@ class SiteDrillsTest {
         ClusterReport report = report(one("a", "fra", true), one("b", "ams", true), one("w", "lon", false));
 
         assertThat(SiteLoss.membersToTakeAway(report, "fra")).containsExactly("a");
-        assertThat(SiteWarnings.of(report)).isEmpty();
+        assertThat(report.verdict().warnings()).isEmpty();
         assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "rom"))
                 .hasMessageContaining("site rom; the known sites are a: fra, b: ams, w: lon");
     }
@@ -104,8 +105,9 @@ class SiteDrillsTest {
         ClusterReport report = report(one("a", "fra", true), one("b", "ams", false), one("w", "lon", true));
 
         assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "fra")).hasMessageContaining("no remaining voter");
-        assertThat(SiteWarnings.of(report))
-                .map(Problem::cause)
+        assertThat(report.assessment().problems())
+                .filteredOn(problem -> problem.code().equals("no_spare"))
+                .map(ProblemReport::cause)
                 .singleElement()
                 .asString()
                 .startsWith("only member a still has the key");
@@ -135,7 +137,7 @@ class SiteDrillsTest {
 
     private static ClusterReport report(ClusterReport.Member... members) {
         return new ClusterReport(
-                true, null, null, "c", "a", "a", 1, 1, 1, List.of(members), List.of(KEY), List.of(), null);
+                true, null, null, "c", "a", "a", 1, 1, 1, List.of(members), List.of(KEY), List.of(), null, null);
     }
 
     private static ClusterReport.Member one(String name, String site, boolean signs) {

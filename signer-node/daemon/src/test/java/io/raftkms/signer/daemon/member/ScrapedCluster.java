@@ -285,6 +285,7 @@ final class ScrapedCluster implements AutoCloseable {
                 members,
                 member.ledger().keys().stream().map(KeyReport::of).toList(),
                 UnusedKey.find(member.ledger(), members),
+                null,
                 null);
     }
 

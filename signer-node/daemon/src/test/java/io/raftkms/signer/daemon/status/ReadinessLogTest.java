@@ -70,7 +70,8 @@ class ReadinessLogTest {
                     List.of(),
                     List.of(),
                     new ClusterHealth(
-                            false, "waiting", "waiting for " + count + " members", "start them", List.of(), null));
+                            false, "waiting", "waiting for " + count + " members", "start them", List.of(), null),
+                    null);
             looks(2);
         }
 

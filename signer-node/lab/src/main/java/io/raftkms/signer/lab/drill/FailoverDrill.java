@@ -10,7 +10,6 @@ import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.lab.drill.DrillCommand.DrillLoad;
@@ -88,7 +87,7 @@ final class FailoverDrill {
                     "only one voting member holds the key, so no other member could take over signing",
                     "Add a second member that holds the key: " + Remedy.named("cluster add"));
         }
-        Tolerance tolerance = new Tolerance(report);
+        Tolerance tolerance = report.assessment().tolerance();
         if (settings.kind() == FailoverKind.KILL
                 && !report.tolerance().neededAlways().isEmpty()) {
             throw new CommandException(
@@ -103,7 +102,9 @@ final class FailoverDrill {
     /** @throws CommandException {@code DRILL_REFUSED} */
     void requireEveryMemberReady() {
         poller.start(FIRST_CALLS, CHECK_INTERVAL)
-                .until(() -> members.status().filter(Overview::lacksRaftCalls).isEmpty());
+                .until(() -> members.status()
+                        .flatMap(now -> now.assessment().connections().unproven())
+                        .isEmpty());
         Optional<String> lacking = members.notReady();
         if (lacking.isPresent()) {
             throw new CommandException(MessageCode.DRILL_REFUSED, lacking.get());

@@ -126,7 +126,8 @@ final class LocalMembers implements AutoCloseable {
         }
         for (String name : names()) {
             Optional<String> why = status(name)
-                    .map(own -> own.unready()
+                    .map(own -> own.assessment()
+                            .unready()
                             .map(fault -> "is not ready: " + fault.cause())
                             .orElse(""))
                     .or(() -> Optional.of("is not running"))

@@ -201,7 +201,7 @@ public record ChainAddition(
         if (given.isExpanded() && given.threshold() == null) {
             given = given.inShares(
                     present != null && present.threshold() != null
-                            ? known.shares().applyTo(present).threshold()
+                            ? known.keys().applyTo(present).threshold()
                             : majority(known));
         }
         ChainDefinition wanted;
@@ -246,7 +246,7 @@ public record ChainAddition(
      * the only key that is left.
      */
     private Step ofNextKey(IncomingChain chain, ChainDefinition present, GivenKey given, KnownChains known) {
-        ChainDefinition shown = known.shares().applyTo(present);
+        ChainDefinition shown = known.keys().applyTo(present);
         GivenKey next = given.inForm(shown.next().threshold());
         repeated(present.rotated().orElseThrow(), next, known);
         List<String> notes = new ArrayList<>(List.of("This is the new key of the chain's pending rotation."));
@@ -257,7 +257,7 @@ public record ChainAddition(
     private ChainDefinition repeated(ChainDefinition present, GivenKey given, KnownChains known) {
         // The push compares the threshold with the members' share files.
         boolean shared = present.threshold() != null && given.threshold() != null;
-        ChainDefinition shown = known.shares().applyTo(present);
+        ChainDefinition shown = known.keys().applyTo(present);
         ChainChanges.requireAllowed(
                 List.of(shown),
                 new ChainDraft(present.id(), given.publicKey().hex(), shared ? shown.threshold() : given.threshold())

@@ -9,21 +9,18 @@ import io.raftkms.signer.admin.api.FileChain;
 import io.raftkms.signer.admin.api.FileChainsReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.FittingShares;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.signing.link.ValidatorAddress;
-import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +64,7 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
                     moving.add(new Change(stored, wanted));
                 }
                 adopted.add(
-                        adopted(present.map(known.shares()::applyTo).orElse(wanted), present.isPresent(), file, known));
+                        adopted(present.map(known.keys()::applyTo).orElse(wanted), present.isPresent(), file, known));
             } catch (CommandException e) {
                 refused.add(chain.id(), e, file.file());
             }
@@ -103,18 +100,14 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
         own.obstacle().ifPresent(why -> {
             throw staysInFile(why);
         });
-        Map<String, List<MemberFacts.Key>> keys = known.keys(own.id());
-        Set<String> publicKeys = keys.values().stream()
-                .flatMap(List::stream)
-                .map(MemberFacts.Key::publicKey)
-                .collect(Collectors.toSet());
-        if (publicKeys.size() > 1) {
+        List<KeyTable.Row> keys = known.keys().rows(own.id());
+        if (keys.size() > 1) {
             throw staysInFile("the members have different keys for it");
         }
-        if (!keys.containsKey(known.status().self())) {
+        if (keys.isEmpty() || !keys.get(0).holders().contains(known.status().self())) {
             throw staysInFile("this member has not loaded its key");
         }
-        String publicKey = publicKeys.iterator().next();
+        String publicKey = keys.get(0).publicKey();
         try {
             ChainDefinition wanted = own.definition(publicKey, threshold(publicKey, known));
             files.members().forEach(member -> requireSame(wanted, member));
@@ -137,7 +130,7 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
 
     /** Null for a whole key. */
     private static @Nullable Integer threshold(String publicKey, KnownChains known) {
-        Optional<Integer> threshold = known.shares().current(publicKey).map(ShareFacts::threshold);
+        Optional<Integer> threshold = known.keys().shares(publicKey).map(FittingShares::threshold);
         boolean anyWhole = known.status().answering().stream()
                 .map(ClusterReport.Member::facts)
                 .filter(facts ->

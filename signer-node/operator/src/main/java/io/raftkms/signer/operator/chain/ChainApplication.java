@@ -109,7 +109,7 @@ public record ChainApplication(CommandRun run, List<ChainDefinition> wanted) {
                 || !stored.publicKey().equals(inFile.publicKey())) {
             return inFile;
         }
-        Integer present = known.shares().applyTo(stored).threshold();
+        Integer present = known.keys().applyTo(stored).threshold();
         if (!inFile.threshold().equals(present)) {
             String differs = "the shares of " + stored.id() + " have threshold " + present + ", but the file says "
                     + inFile.threshold();

@@ -17,7 +17,7 @@ import io.raftkms.signer.admin.api.DefinitionsReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HeldShares;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.home.definitions.ChainChanges;
 import io.raftkms.signer.operator.connection.MemberConnection;
@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
@@ -96,11 +97,11 @@ public final class ChainClient {
                     + connection.configuration().file() + ": " + String.join(", ", inFile));
         }
         boolean anyShares = all.chains().stream().anyMatch(chain -> chain.threshold() != null || chain.next() != null);
-        HeldShares shares =
-                new HeldShares(anyShares ? connection.members(List.of()).members() : List.of());
+        UnaryOperator<ChainDefinition> present =
+                anyShares ? new KeyTable(connection.members(List.of()))::applyTo : stored -> stored;
         return all.chains().stream()
                 .filter(chain -> !chain.removed())
-                .map(shares::applyTo)
+                .map(present)
                 .toList();
     }
 

@@ -132,7 +132,7 @@ public final class ChainRotation {
             sayLastRotation(ledger);
         }
         try (GivenKey next = key.isGiven()
-                ? key.read(run.environment(), form(known.shares().applyTo(chain).threshold()))
+                ? key.read(run.environment(), form(known.keys().applyTo(chain).threshold()))
                 : generate()) {
             if (next.publicKey().equals(chain.key().publicKey())) {
                 // The rotation of an earlier run can be complete by now. It has left its old key sealed.
@@ -191,7 +191,7 @@ public final class ChainRotation {
         if (enrolment.isEmpty()) {
             requireSigning(ledger);
         }
-        Integer threshold = known.shares().applyTo(after).threshold();
+        Integer threshold = known.keys().applyTo(after).threshold();
         try (GivenKey next = key.isGiven()
                 ? key.read(run.environment(), form(threshold))
                 : backup.pendingKey(after.key())
@@ -261,7 +261,7 @@ public final class ChainRotation {
             confirmNotSent.run();
         }
         cluster.define(chain, wanted);
-        NextKey next = known.shares().applyTo(chain).next();
+        NextKey next = known.keys().applyTo(chain).next();
         String undo = Remedy.run("chain rotate")
                 .with(id, "--public-key", next.publicKey())
                 .withIf(next.threshold() == null, "--whole")
@@ -287,7 +287,7 @@ public final class ChainRotation {
 
     private GivenKey generate() {
         ConsensusPublicKey present = chain.key().publicKey();
-        Integer threshold = form(known.shares().applyTo(chain).threshold());
+        Integer threshold = form(known.keys().applyTo(chain).threshold());
         if (threshold != null && present.type() != KeyType.ED25519) {
             throw run.usage("--threshold needs an Ed25519 key, and " + id + " has a " + present.type() + " key");
         }
@@ -343,7 +343,7 @@ public final class ChainRotation {
                 next.hex(),
                 ConsensusAddress.of(next).hex(),
                 json,
-                known.shares().applyTo(after).threshold(),
+                known.keys().applyTo(after).threshold(),
                 pending && !run.dryRun() && nextStep == null
                         ? "DAEMON tx staking rotate-cons-pub-key '" + json + "' --from OPERATOR --chain-id " + id
                         : null,

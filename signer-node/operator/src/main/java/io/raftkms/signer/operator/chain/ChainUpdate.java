@@ -46,8 +46,8 @@ public record ChainUpdate(
         return new ChainUpdate(
                 run.dryRun(),
                 changed,
-                known.shares().applyTo(before),
-                known.shares().applyTo(wanted),
+                known.keys().applyTo(before),
+                known.keys().applyTo(wanted),
                 known.addedNodeLines(before, wanted),
                 warnings,
                 null);

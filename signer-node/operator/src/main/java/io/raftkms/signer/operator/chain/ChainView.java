@@ -8,6 +8,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.StoredKeyFacts;
 import io.raftkms.signer.home.definitions.ResolvedChain;
@@ -71,12 +72,10 @@ public record ChainView(
                                 "To see the chains, run: ",
                                 Remedy.run("chain list").asOptional())));
         ChainDefinition definition = chain.definition();
-        List<String> thresholds = known.keys(id).values().stream()
-                .flatMap(List::stream)
-                .map(MemberFacts.Key::publicKey)
-                .distinct()
+        List<String> thresholds = known.keys().rows(id).stream()
+                .map(KeyTable.Row::publicKey)
                 .filter(key -> definition == null || key.equals(definition.publicKey()))
-                .flatMap(key -> known.shares().verdict(key).stream())
+                .flatMap(key -> known.keys().verdict(key).stream())
                 .toList();
         return definition == null || definition.removed()
                 ? new Details(
@@ -111,23 +110,23 @@ public record ChainView(
     }
 
     private static ChainView of(KnownChains known, String id, ChainStatus line) {
-        ChainDefinition chain = known.inForce(id).map(known.shares()::applyTo).orElse(null);
+        ChainDefinition chain = known.inForce(id).map(known.keys()::applyTo).orElse(null);
         String definedIn = chain == null ? "file" : "cluster";
         if (chain != null && chain.removed()) {
             return removed(known, chain);
         }
-        Map<String, List<MemberFacts.Key>> keys = known.keys(id);
+
         List<String> with = new ArrayList<>();
         List<String> unusable = new ArrayList<>();
         List<String> without = new ArrayList<>();
         List<String> unreachable = new ArrayList<>();
         for (ClusterReport.Member member : known.holders()) {
-            List<MemberFacts.Key> held = keys.getOrDefault(member.name(), List.of()).stream()
+            List<KeyTable.Row> held = known.keys().rows(id).stream()
                     .filter(key -> chain == null || key.publicKey().equals(chain.publicKey()))
-                    .filter(key -> !lacksShare(member.facts(), key))
+                    .filter(key -> key.holders().contains(member.name()) && !lacksShare(member.facts(), key))
                     .toList();
             (member.facts() == null ? unreachable : held.isEmpty() ? without : with).add(member.name());
-            if (!held.stream().allMatch(MemberFacts.Key::usable)) {
+            if (!held.stream().allMatch(key -> key.working().contains(member.name()))) {
                 unusable.add(member.name());
             }
         }
@@ -162,7 +161,7 @@ public record ChainView(
     }
 
     /** A member can have a share file without a share, which a repair fills. */
-    private static boolean lacksShare(MemberFacts member, MemberFacts.Key key) {
+    private static boolean lacksShare(MemberFacts member, KeyTable.Row key) {
         return member.shares().stream()
                 .anyMatch(share -> share.publicKey().equals(key.publicKey()) && share.index() == 0);
     }

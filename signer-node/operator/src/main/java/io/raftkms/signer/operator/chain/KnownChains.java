@@ -13,9 +13,8 @@ import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RelayDefinition;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.HeldShares;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.LinkFacts;
-import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.config.Configuration;
@@ -57,7 +56,7 @@ final class KnownChains {
     private final Configuration file;
     private final DefinitionsReport definitions;
     private final MembersReport status;
-    private final HeldShares shares;
+    private final KeyTable keys;
     private final Map<String, ChainDefinition> planned = new TreeMap<>();
     /** The chain of each node that a file names, as far as the status and this member's file show them. */
     private final Map<String, String> nodesInFiles = new HashMap<>();
@@ -83,7 +82,7 @@ final class KnownChains {
         this.file = cluster.connection().configuration();
         this.definitions = definitions;
         this.status = status;
-        this.shares = new HeldShares(status.members());
+        this.keys = new KeyTable(status);
         definitions.chains().forEach(chain -> planned.put(chain.id(), chain));
         file.validators()
                 .forEach(node -> addDirect(node.chainId(), node.address().toString()));
@@ -106,7 +105,7 @@ final class KnownChains {
     /** The members that should have keys, ordered by name. */
     List<ClusterReport.Member> holders() {
         return status.members().stream()
-                .filter(member -> !member.witness() && !"listener".equals(member.role()))
+                .filter(ClusterReport.Member::holdsKeys)
                 .sorted(Comparator.comparing(ClusterReport.Member::name))
                 .toList();
     }
@@ -115,8 +114,8 @@ final class KnownChains {
         return file.home();
     }
 
-    HeldShares shares() {
-        return shares;
+    KeyTable keys() {
+        return keys;
     }
 
     /** Whether all members run on one host, so that a loopback address means the same for each. */
@@ -138,22 +137,10 @@ final class KnownChains {
         return planned.values();
     }
 
-    /** The members that answer and have a key of this chain. */
-    Map<String, List<MemberFacts.Key>> keys(String id) {
-        Map<String, List<MemberFacts.Key>> keys = new TreeMap<>();
-        for (ClusterReport.Member member : status.answering()) {
-            member.facts().keys().stream()
-                    .filter(key -> key.chainId().equals(id))
-                    .forEach(key -> keys.computeIfAbsent(member.name(), name -> new ArrayList<>())
-                            .add(key));
-        }
-        return keys;
-    }
-
     /** A member has keys for a removed chain only if its file applies again. The asked member has seen the removal. */
     private boolean hasYielded(ChainDefinition chain) {
         return chain.removed()
-                && keys(chain.id()).containsKey(status.self())
+                && keys.rows(chain.id()).stream().anyMatch(row -> row.holders().contains(status.self()))
                 && status.answering().stream()
                         .filter(member -> member.name().equals(status.self()))
                         .flatMap(member -> member.facts().chains().defined().stream())
@@ -162,7 +149,8 @@ final class KnownChains {
 
     /** Whether a chain with this id is defined and not removed, or is in the file of a member. */
     boolean has(String id) {
-        return definition(id).filter(chain -> !chain.removed()).isPresent() || !keys(id).isEmpty();
+        return definition(id).filter(chain -> !chain.removed()).isPresent()
+                || !keys.rows(id).isEmpty();
     }
 
     /** As {@link #definition}, but empty if a removed definition has yielded to the file. */
@@ -174,7 +162,7 @@ final class KnownChains {
     void requireNotInFiles(String id) {
         boolean onlyInFiles = planned.containsKey(id)
                 ? hasYielded(planned.get(id))
-                : !file.keysOf(id).isEmpty() || !keys(id).isEmpty();
+                : !file.keysOf(id).isEmpty() || !keys.rows(id).isEmpty();
         if (onlyInFiles) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,

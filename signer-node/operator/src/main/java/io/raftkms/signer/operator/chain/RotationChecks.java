@@ -13,7 +13,7 @@ import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.home.definitions.ChainChanges;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.marks.rpc.Commit;
@@ -141,11 +141,14 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                 .map(KeyPush.Receiver::name)
                 .filter(name -> !unreachable.contains(name))
                 .toList();
-        Function<ClusterReport, List<String>> lacking = report -> holders.stream()
-                .filter(name -> report.answering().stream()
-                        .noneMatch(member -> member.name().equals(name)
-                                && member.facts().keys().contains(MemberFacts.Key.of(next, true))))
-                .toList();
+        Function<ClusterReport, List<String>> lacking = report -> {
+            KeyTable.Row key = report.assessment()
+                    .keys()
+                    .row(next.chainId(), next.publicKey().hex());
+            return holders.stream()
+                    .filter(name -> !key.working().contains(name))
+                    .toList();
+        };
         boolean hopeless = !unreachable.isEmpty() || !pushed.repairs().isEmpty();
         List<String> unusable = hopeless
                 ? List.of()

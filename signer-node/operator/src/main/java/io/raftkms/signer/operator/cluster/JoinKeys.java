@@ -11,10 +11,9 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.FittingShares;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.StoredKeyFacts;
 import io.raftkms.signer.admin.report.StoredKeyHolders;
-import io.raftkms.signer.admin.report.Tolerance;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ final class JoinKeys {
     private final JoinGoal goal;
     private final ClusterReport report;
     private final Member joined;
-    private final Tolerance tolerance;
+    private final KeyTable table;
     private final List<Member> others;
 
     /** @param joined the new member, which has answered */
@@ -43,9 +42,9 @@ final class JoinKeys {
         this.goal = goal;
         this.report = report;
         this.joined = joined;
-        this.tolerance = new Tolerance(report);
+        this.table = report.assessment().keys();
         this.others = report.answering().stream()
-                .filter(one -> JoinPlan.holdsKeys(one) && !one.equals(joined))
+                .filter(one -> one.holdsKeys() && !one.equals(joined))
                 .toList();
     }
 
@@ -73,7 +72,7 @@ final class JoinKeys {
     private record Lack(String address, Optional<String> chainId, boolean shared, List<String> holders) {}
 
     private List<Lack> shareFiles() {
-        return tolerance.shares().stream()
+        return table.shares().stream()
                 .filter(key -> joined.facts().share(key.publicKey()).isEmpty())
                 .map(JoinKeys::lackOf)
                 .toList();
@@ -85,27 +84,26 @@ final class JoinKeys {
 
     private List<Lack> wholeKeys() {
         boolean oldIsSilent = report.members().stream()
-                .anyMatch(one -> goal.replaces(one.name()) && JoinPlan.holdsKeys(one) && one.facts() == null);
-        return others.stream()
-                .flatMap(one -> one.facts().keys().stream())
-                .map(key -> new MemberFacts.Key(key.chainId(), key.publicKey(), true))
-                .distinct()
-                .filter(key -> !joined.facts().keys().contains(key))
-                .filter(key -> tolerance.holders(key.publicKey()).isEmpty() && isNeeded(key))
+                .anyMatch(one -> goal.replaces(one.name()) && one.holdsKeys() && one.facts() == null);
+        return table.rows()
+                .filter(key ->
+                        !othersAmong(key.holders()).isEmpty() && !key.working().contains(joined.name()))
+                .filter(key -> table.shares(key.publicKey()).isEmpty() && isNeeded(key))
                 .map(key -> new Lack(
                         ConsensusAddress.of(ConsensusPublicKey.ofHex(key.publicKey()))
                                 .hex(),
                         Optional.of(key.chainId()),
                         false,
-                        others.stream()
-                                .filter(one -> one.facts().keys().contains(key))
-                                .map(Member::name)
-                                .toList()))
+                        othersAmong(key.working())))
                 .filter(lack -> oldIsSilent || !lack.holders().isEmpty())
                 .toList();
     }
 
-    private boolean isNeeded(MemberFacts.Key key) {
+    private List<String> othersAmong(List<String> names) {
+        return others.stream().map(Member::name).filter(names::contains).toList();
+    }
+
+    private boolean isNeeded(KeyTable.Row key) {
         return report.keys().stream()
                 .filter(one ->
                         one.chainId().equals(key.chainId()) && one.publicKey().equals(key.publicKey()))

@@ -64,7 +64,7 @@ final class JoinPlan {
     static JoinStep next(
             JoinGoal goal, ClusterReport report, RemovalCheck leader, Optional<MemberId> found, boolean keysSent) {
         JoinPlan plan = new JoinPlan(goal, report, leader);
-        if (plan.named(report.self()).filter(JoinPlan::holdsKeys).isEmpty()) {
+        if (plan.named(report.self()).filter(Member::holdsKeys).isEmpty()) {
             return refuse(
                     report.self() + " is not a voter with keys",
                     Advice.of("Run this on a member that has the keys: ", goal.command()));
@@ -122,7 +122,7 @@ final class JoinPlan {
                             "Start it, check the firewalls, and repeat this command. To give up on it, run: ",
                             Remedy.run("cluster remove").with(joined.name()))));
         }
-        boolean signs = holdsKeys(joined);
+        boolean signs = joined.holdsKeys();
         if (signs && !keysSent && !joined.name().equals(report.self())) {
             return new JoinStep.SendKeys();
         }
@@ -171,15 +171,11 @@ final class JoinPlan {
                 : leader.facts().keys().stream().filter(MemberFacts.Key::usable).toList();
         return report.answering().stream()
                 .filter(one ->
-                        holdsKeys(one) && !one.equals(leader) && !one.name().equals(goal.name()))
+                        one.holdsKeys() && !one.equals(leader) && !one.name().equals(goal.name()))
                 .filter(one -> one.facts().place() != null && one.facts().keys().containsAll(keys))
                 .filter(one -> !one.facts().keptFromLeading() && !one.facts().isFull())
                 .max(Comparator.comparingLong(one -> one.facts().place().appliedIndex()))
                 .map(Member::name);
-    }
-
-    static boolean holdsKeys(Member member) {
-        return !member.listener() && !member.witness();
     }
 
     private Optional<Member> named(String name) {

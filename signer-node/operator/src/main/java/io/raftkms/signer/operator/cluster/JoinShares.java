@@ -6,9 +6,9 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.FittingShares;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.Quorum;
 import io.raftkms.signer.admin.report.SpareShares;
-import io.raftkms.signer.admin.report.Tolerance;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class JoinShares {
     private final JoinGoal goal;
     private final ClusterReport report;
-    private final Tolerance tolerance;
+    private final KeyTable table;
 
     /** The keys of which the new member has no fitting share. */
     private final List<FittingShares> waiting;
@@ -30,8 +30,8 @@ final class JoinShares {
     JoinShares(JoinGoal goal, ClusterReport report) {
         this.goal = goal;
         this.report = report;
-        this.tolerance = new Tolerance(report);
-        this.waiting = tolerance.shares().stream()
+        this.table = report.assessment().keys();
+        this.waiting = table.shares().stream()
                 .filter(key -> !key.fitting().contains(goal.name()))
                 .toList();
     }
@@ -111,7 +111,7 @@ final class JoinShares {
                 continue;
             }
             List<String> receivers = withNewMember(holders(key));
-            boolean suitsAll = tolerance.shares().stream()
+            boolean suitsAll = table.shares().stream()
                     .allMatch(other -> withNewMember(holders(other)).equals(receivers)
                             && threshold.equals(
                                     waiting.contains(other) ? higherThreshold(other) : Optional.of(other.threshold())));
@@ -151,9 +151,9 @@ final class JoinShares {
     /** The other members that have a share, or may have one because they do not answer. */
     private List<String> holders(FittingShares key) {
         return report.members().stream()
-                .filter(JoinPlan::holdsKeys)
+                .filter(Member::holdsKeys)
                 .map(Member::name)
-                .filter(name -> !name.equals(goal.name()) && !tolerance.lacksShare(name, key))
+                .filter(name -> !name.equals(goal.name()) && !table.lacksShare(name, key))
                 .toList();
     }
 

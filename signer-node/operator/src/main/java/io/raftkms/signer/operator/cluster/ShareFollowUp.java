@@ -4,7 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.Tolerance;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.homes.HomeLayout;
@@ -25,14 +25,14 @@ final class ShareFollowUp {
 
     private final MemberConnection connection;
     private final ClusterReport before;
-    private final Tolerance sharesBefore;
+    private final KeyTable sharesBefore;
     private final PrintWriter out;
 
     /** @param before the status before the change */
     ShareFollowUp(MemberConnection connection, ClusterReport before, PrintWriter out) {
         this.connection = connection;
         this.before = before;
-        this.sharesBefore = new Tolerance(before);
+        this.sharesBefore = before.assessment().keys();
         this.out = out;
     }
 

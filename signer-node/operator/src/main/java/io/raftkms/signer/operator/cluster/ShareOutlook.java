@@ -3,9 +3,9 @@ package io.raftkms.signer.operator.cluster;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.FittingShares;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.Quorum;
-import io.raftkms.signer.admin.report.Tolerance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -20,7 +20,7 @@ final class ShareOutlook {
     private static final int REPORTS_FORMER_HOLDERS = 4;
 
     private final ClusterReport report;
-    private final Tolerance tolerance;
+    private final KeyTable table;
     private final String file;
 
     /** The voters that are no witnesses. */
@@ -29,7 +29,7 @@ final class ShareOutlook {
     /** @param file the configuration file for the commands that are advised */
     ShareOutlook(ClusterReport report, String file) {
         this.report = report;
-        this.tolerance = new Tolerance(report);
+        this.table = report.assessment().keys();
         this.file = file;
         this.signers = report.voters().stream().filter(one -> !one.witness()).toList();
     }
@@ -44,7 +44,7 @@ final class ShareOutlook {
             return List.of("Fewer than " + key.threshold() + " reachable members have a matching share. See: "
                     + Remedy.run("cluster status").at(file));
         }
-        List<String> lacking = names(one -> tolerance.lacksShare(one.name(), key));
+        List<String> lacking = names(one -> table.lacksShare(one.name(), key));
         List<String> unseen = unseen(key);
         Quorum now = quorum(key.threshold(), signers.size() - lacking.size());
         List<String> lines = new ArrayList<>(List.of(now.sentences()));
@@ -84,13 +84,13 @@ final class ShareOutlook {
 
     /** Whether it is known for each of these members if it has shares that fit. */
     boolean knowsSharesOf(List<String> members) {
-        return tolerance.shares().stream().flatMap(key -> unseen(key).stream()).noneMatch(members::contains);
+        return table.shares().stream().flatMap(key -> unseen(key).stream()).noneMatch(members::contains);
     }
 
     /** Whether waiting cannot change what {@link #removedShare} says. */
-    boolean isSettled(String removed, Tolerance before) {
+    boolean isSettled(String removed, KeyTable before) {
         return !names(ShareOutlook::isOlder).isEmpty()
-                || tolerance.shares().stream().allMatch(key -> isUseless(removed, key, before) || hasNoSpare(key));
+                || table.shares().stream().allMatch(key -> isUseless(removed, key, before) || hasNoSpare(key));
     }
 
     /**
@@ -98,7 +98,7 @@ final class ShareOutlook {
      *
      * @param before the shares before the removal
      */
-    List<String> removedShare(String removed, Tolerance before) {
+    List<String> removedShare(String removed, KeyTable before) {
         return forEachKey((key, options) -> isUseless(removed, key, before)
                 ? List.of("Any share that " + removed + " had is now useless: no member keeps a matching share.")
                 : stillFits(removed, key, options));
@@ -134,8 +134,8 @@ final class ShareOutlook {
     }
 
     /** Every member must have said so itself, since any of them could keep an old share. */
-    private boolean isUseless(String removed, FittingShares key, Tolerance before) {
-        boolean unchanged = before.holders(key.publicKey())
+    private boolean isUseless(String removed, FittingShares key, KeyTable before) {
+        boolean unchanged = before.shares(key.publicKey())
                 .filter(old -> old.fitting().contains(removed) && old.generation() >= key.generation())
                 .isPresent();
         return !unchanged
@@ -158,12 +158,12 @@ final class ShareOutlook {
 
     /** The members that may or may not have a share. */
     private List<String> unseen(FittingShares key) {
-        return names(one -> !key.fitting().contains(one.name()) && !tolerance.lacksShare(one.name(), key));
+        return names(one -> !key.fitting().contains(one.name()) && !table.lacksShare(one.name(), key));
     }
 
     /** Says it once if it is the same for all keys. The text is given the options that select its keys. */
     private List<String> forEachKey(BiFunction<FittingShares, List<String>, List<String>> text) {
-        List<List<String>> different = tolerance.shares().stream()
+        List<List<String>> different = table.shares().stream()
                 .map(key -> text.apply(key, List.of()))
                 .distinct()
                 .toList();
@@ -171,7 +171,7 @@ final class ShareOutlook {
             return different.get(0);
         }
         List<String> lines = new ArrayList<>();
-        for (FittingShares key : tolerance.shares()) {
+        for (FittingShares key : table.shares()) {
             List<String> chain = key.chains().stream()
                     .findFirst()
                     .map(id -> List.of("--chain-id", id))

@@ -14,7 +14,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.KeyJudge;
 import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.admin.report.SigningVerdict;
 import io.raftkms.signer.config.ClusterSettings;
@@ -338,9 +337,9 @@ final class FileChecks {
             status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
             AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
-            KeyJudge judge = new KeyJudge(status, Optional.empty(), FirstMarks.of(configuration.home())::advice);
+            FirstMarks marks = FirstMarks.of(configuration.home());
             keys().filter(key -> defined.chain(key.chainId()).isEmpty())
-                    .map(key -> compare(key, status, judge))
+                    .map(key -> compare(key, status, marks))
                     .forEach(findings::add);
             return findings;
         }
@@ -370,7 +369,7 @@ final class FileChecks {
                     .toList();
         }
 
-        private Finding compare(KeyId own, ClusterReport status, KeyJudge judge) {
+        private Finding compare(KeyId own, ClusterReport status, FirstMarks marks) {
             Optional<KeyReport> enrolled = status.key(own);
             // The file may have changed since the member read it, so the status cannot know this.
             if (enrolled.isEmpty()
@@ -382,7 +381,8 @@ final class FileChecks {
                         + ", but a different key is enrolled";
                 return Finding.fail(CHECK, Failure.of(MessageCode.KEY_NOT_ENROLLED, detail));
             }
-            return judge.find(own).map(EnrolmentChecks::finding).orElseGet(() -> {
+            Optional<Problem> stopped = status.assessment().ofKey(own, Optional.empty(), marks::advice);
+            return stopped.map(EnrolmentChecks::finding).orElseGet(() -> {
                 KeyReport key = enrolled.orElseThrow();
                 return Finding.pass(
                         CHECK,

@@ -2,8 +2,8 @@ package io.raftkms.signer.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.admin.report.SampleShares;
-import io.raftkms.signer.admin.report.Tolerance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +55,7 @@ class ShareOutlookTest {
             a:former b c:empty           | true  | Give another member a share
             """)
     void callsARemovedShareUselessOnlyIfEveryMemberSaysSo(String after, boolean settled, String text) {
-        Tolerance before = new Tolerance(SampleShares.of(2, "a b c x"));
+        KeyTable before = SampleShares.of(2, "a b c x").assessment().keys();
 
         assertThat(outlook(2, after).isSettled("x", before)).isEqualTo(settled);
         assertThat(String.join("\n", outlook(2, after).removedShare("x", before)))

@@ -259,7 +259,20 @@ class DoctorCommandTest {
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "127.0.0.1:11900", role, true, 7L, null, facts, false);
         return new ClusterReport(
-                false, cause, "advice", "cluster-1", "a", leader, 3, 57, 57, List.of(a), List.of(), List.of(), null);
+                false,
+                cause,
+                "advice",
+                "cluster-1",
+                "a",
+                leader,
+                3,
+                57,
+                57,
+                List.of(a),
+                List.of(),
+                List.of(),
+                null,
+                null);
     }
 
     private AdminAnswers running(String enrolled) throws IOException {

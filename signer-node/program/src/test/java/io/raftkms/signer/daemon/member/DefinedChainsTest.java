@@ -247,7 +247,7 @@ class DefinedChainsTest {
         define(moved.withRemoved(true));
         soon().untilAsserted(() -> assertThat(status().chains()).isEmpty());
         assertThat(status().ready()).isTrue();
-        assertThat(status().unready()).isEmpty();
+        assertThat(status().assessment().unready()).isEmpty();
 
         SimulatedValidator renamed = node(SECOND);
         KeyId same = new KeyId(SECOND, members.key().publicKey());

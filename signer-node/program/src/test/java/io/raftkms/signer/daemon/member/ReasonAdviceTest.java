@@ -193,7 +193,8 @@ class ReasonAdviceTest {
                         "a", member.nonce(), member.address(), "leader", true, null, null, facts, false)),
                 real.keys(),
                 List.of(),
-                real.health());
+                real.health(),
+                null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class)
                 .chain(CHAIN)
                 .orElseThrow();

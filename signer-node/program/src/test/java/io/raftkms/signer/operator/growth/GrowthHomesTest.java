@@ -202,7 +202,7 @@ class GrowthHomesTest {
         ClusterReport.Member self = new ClusterReport.Member(
                 "one", "0101010101010101", "127.0.0.1:26670", "leader", true, null, null, facts, false);
         return new ClusterReport(
-                true, null, null, "single-1", "one", "one", 1, 1, 1, List.of(self), List.of(), List.of(), null);
+                true, null, null, "single-1", "one", "one", 1, 1, 1, List.of(self), List.of(), List.of(), null, null);
     }
 
     private static Configuration read(Path file) {

@@ -1,0 +1,209 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.KeyReport;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The one judgment of a {@link ClusterReport}: keys by members, the tolerance, the chains, and one list of problems. The
+ * status, {@code top}, the web UI, {@code doctor}, the health routes and the metrics select from it.
+ *
+ * <p>It is immutable, and a pure function of the report. Each part is computed at its first use, so that a probe for one
+ * chain does not pay for the problems of all chains.
+ */
+@NullMarked
+public final class Assessment {
+    private final ClusterReport report;
+    private final KeyTable keys;
+    private final Connections connections;
+    private final List<RelayReport> relays;
+    private final Map<String, ChainJudge> judges = new TreeMap<>();
+    private final Once<Tolerance> tolerance = new Once<>();
+    private final Once<List<ChainStatus>> chains = new Once<>();
+    private final Once<Problems> problems = new Once<>();
+
+    Assessment(ClusterReport report) {
+        this.report = report;
+        this.keys = new KeyTable(MembersReport.of(report));
+        this.connections = new Connections(report.self(), report.members());
+        this.relays = RelayReport.newest(report.members());
+        ChainEvidence.all(report, keys).forEach(chain -> judges.put(chain.id(), new ChainJudge(report, chain)));
+    }
+
+    public KeyTable keys() {
+        return keys;
+    }
+
+    public Connections connections() {
+        return connections;
+    }
+
+    List<RelayReport> relays() {
+        return relays;
+    }
+
+    public Tolerance tolerance() {
+        return tolerance.get(() -> new Tolerance(report, keys, connections));
+    }
+
+    /** Ordered by the chain's id. */
+    Collection<ChainJudge> judges() {
+        return judges.values();
+    }
+
+    Optional<ChainJudge> judge(String chainId) {
+        return Optional.ofNullable(judges.get(chainId));
+    }
+
+    List<ChainEvidence> evidence() {
+        return judges().stream().map(ChainJudge::evidence).toList();
+    }
+
+    /** Those that need an operator come first. A mistyped chain id is a warning, and has no line. */
+    List<ChainStatus> chains() {
+        return chains.get(() -> judges().stream()
+                .filter(judge -> !isMistyped(judge.evidence()))
+                .map(ChainJudge::status)
+                .sorted(Comparator.comparing(ChainStatus::chainState))
+                .toList());
+    }
+
+    /** The chains that should sign. */
+    public List<ChainStatus> expected() {
+        return chains().stream().filter(chain -> chain.chainState().expected()).toList();
+    }
+
+    /** How many nodes of a chain are down or behind while another one signs. */
+    public int unfitStandbys(String chainId) {
+        return judge(chainId).map(judge -> judge.unfitStandbys().size()).orElse(0);
+    }
+
+    private Problems listed() {
+        return problems.get(() -> new Problems(report, chains()));
+    }
+
+    /** Everything that is wrong, the worst first, without the consequences of other problems. */
+    public List<ProblemReport> problems() {
+        return listed().all();
+    }
+
+    Stream<Problem> warnings() {
+        return listed().entries().filter(Problems.Entry::warning).map(Problems.Entry::problem);
+    }
+
+    /** What the members have found in the commits, each line with its severity, without the consequences of other problems. */
+    public List<String> commitLines() {
+        return report.answering().stream().flatMap(listed()::commitLines).toList();
+    }
+
+    /** Whether the verdict would be {@code OK}, except that the members are still testing a connection. */
+    public boolean awaitsFirstProbes() {
+        return connections
+                .unproven()
+                .map(why -> ProblemReport.of(report.complete(why)))
+                .filter(problems()::contains)
+                .isPresent();
+    }
+
+    KeyGaps keyGaps() {
+        List<String> lacking = warnings()
+                .filter(warning -> warning.code() == ProblemKind.MEMBER_LACKS_KEY)
+                .flatMap(warning -> Stream.ofNullable(warning.subject().member()))
+                .toList();
+        List<String> names = report.answering().stream()
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        return new KeyGaps(
+                names.stream().filter(lacking::contains).toList(),
+                names.stream().filter(name -> !mistypedOn(name).isEmpty()).toList(),
+                keys.shares().stream().anyMatch(key -> tolerance().mayFail(key) < 0));
+    }
+
+    List<String> mistypedOn(String member) {
+        return evidence().stream()
+                .filter(chain -> isMistyped(chain) && chain.holders().contains(member))
+                .map(ChainEvidence::id)
+                .toList();
+    }
+
+    /** Nothing is enrolled under a mistyped id, and each of its holders lacks the same key on a chain that uses the key. */
+    private boolean isMistyped(ChainEvidence chain) {
+        return !chain.isDefined()
+                && chain.keys().isEmpty()
+                && !chain.held().isEmpty()
+                && chain.held().stream()
+                        .allMatch(row -> row.holders().stream().allMatch(name -> lacks(name, row.publicKey())));
+    }
+
+    private boolean lacks(String member, String publicKey) {
+        return report.keys().stream()
+                .filter(key -> key.publicKey().equals(publicKey) && !key.state().equals(KeyReport.SEALED))
+                .map(key -> keys.row(key.chainId(), publicKey).holders())
+                .anyMatch(holders -> !holders.isEmpty() && !holders.contains(member));
+    }
+
+    /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or none is expected to. */
+    public Optional<Problem> unready() {
+
+        boolean idle = report.hasDefinedChains()
+                && chains().stream()
+                        .allMatch(chain -> chain.chainState() == ChainState.PREPARED
+                                || chain.chainState() == ChainState.MOVED_OUT);
+        return report.health().healthy() && (idle || chains().stream().anyMatch(this::isReady))
+                ? Optional.empty()
+                : Optional.of(ChainSummary.ofNone(report));
+    }
+
+    /**
+     * Released scripts go on with an upgrade only while the first line is READY. So a mismatch under which votes are signed
+     * changes that line only once the upgrade is finalized.
+     */
+    private boolean isReady(ChainStatus chain) {
+        return chain.canSign()
+                && (chain.chainState() != ChainState.NETWORK_MISMATCH
+                        || !report.ofLeader().confirmations());
+    }
+
+    /**
+     * Why a key would not sign a vote now, whether or not a node is connected. The problem's code is a {@link ChainState}.
+     *
+     * @param signer the member on which the key must work, usually the leader; empty to judge by the ledger alone
+     * @param enrolling the command that enrols a key
+     */
+    public Optional<Problem> ofKey(
+            KeyId key, Optional<ClusterReport.Member> signer, Function<KeyId, Advice> enrolling) {
+        ChainJudge judge = judges.get(key.chainId());
+        Optional<KeyReport> enrolled = report.key(key);
+        if (judge == null || enrolled.isEmpty()) {
+            return Optional.of(report.complete(NotReady.notEnrolled(key.chainId(), enrolling.apply(key))));
+        }
+        return judge.keys().ofKey(enrolled.get(), signer).map(trouble -> report.complete(trouble.why()));
+    }
+
+    /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
+    public Optional<Problem> lostVotes() {
+        return judges().stream()
+                .flatMap(judge -> judge.lostVotes().filter(why -> SigningVerdict.isExpected(report, judge.evidence())))
+                .findFirst()
+                .map(report::complete);
+    }
+
+    /** The chains of a lost cluster that have not returned, and are neither paused on purpose, sealed nor removed. */
+    public List<String> unfinishedRecoveries() {
+        return evidence().stream()
+                .filter(chain -> new Inheritance(report, chain).isRecoveryUnfinished())
+                .map(ChainEvidence::id)
+                .toList();
+    }
+}
