@@ -7,4 +7,13 @@ public interface PhaseTimes {
     PhaseTimes NONE = (phase, nanos) -> {};
 
     void took(SigningPhase phase, long nanos);
+
+    /** A request of this chain has just waited so long for a better node of its key. */
+    default void waitedForTurn(String chainId, long nanos) {}
+
+    /** The same for its commit. */
+    default void waitedForCommit(String chainId, long nanos) {}
+
+    /** The same for its key. */
+    default void waitedForKey(String chainId, long nanos) {}
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
@@ -34,8 +35,17 @@ public final class AdminJson {
 
     /** @throws IllegalStateException if the value cannot be written as JSON, which is a defect */
     public static byte[] bytes(Object value) {
+        return bytes(MAPPER.writer(), value);
+    }
+
+    /** As {@link #bytes}, without white space. */
+    public static byte[] compact(Object value) {
+        return bytes(MAPPER.writer().without(SerializationFeature.INDENT_OUTPUT), value);
+    }
+
+    private static byte[] bytes(ObjectWriter writer, Object value) {
         try {
-            return MAPPER.writeValueAsBytes(value);
+            return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
         }

@@ -71,10 +71,11 @@ public record Miss(
     }
 
     /**
-     * One request, as a member received it.
+     * One request, as the process with the link received it.
      *
      * @param arrivedMs counted from the moment at which this block's precommit was due
-     * @param delayedMs how much longer than usual it took from the node to the member
+     * @param delayedMs the time between the relay and the member, there and back; 0 if it was not measured
+     * @param tookMs the time in the cluster
      * @param answer {@code signed}, or the code of the reason why it was not
      */
     public record Request(

@@ -13,7 +13,7 @@ public enum ObservedState {
 
     /** The link refuses requests without asking the ledger. */
     REFUSING,
-    /** The link's last signatures were all late. */
+    /** As {@link #ADMITTED}. Only older releases send it. */
     SLOW,
     /** The node uses the link. */
     ADMITTED,

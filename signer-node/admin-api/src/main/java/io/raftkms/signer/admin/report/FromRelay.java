@@ -9,6 +9,7 @@ import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.config.NetworkSetting;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Set;
  * @param authorities null from older releases
  * @param unreachable the peer ports that it cannot reach. For members of older releases, they are warnings too
  * @param waiting true from the new process of an update, while the old process still reports for the relay
+ * @param journal what it has measured since this member last answered; null from older releases
  */
 public record FromRelay(
         String version,
@@ -37,7 +39,8 @@ public record FromRelay(
         List<String> networks,
         AuthorityFacts authorities,
         List<ProbedPort> unreachable,
-        boolean waiting) {
+        boolean waiting,
+        JournalPage journal) {
     private static final int MOST_MEMBERS = 16;
 
     private static final Set<KeyType> KEYS_OF_OLDER =
@@ -49,11 +52,11 @@ public record FromRelay(
 
     /** Of a relay that serves the networks of this release. */
     public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
-        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null, false);
+        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null, false, null);
     }
 
-    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing, boolean waits) {
-        return new FromRelay(version, links, warnings, instance, process, networks, used, failing, waits);
+    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing, boolean waits, JournalPage page) {
+        return new FromRelay(version, links, warnings, instance, process, networks, used, failing, waits, page);
     }
 
     /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */
@@ -112,7 +115,8 @@ public record FromRelay(
                         .flatMap(port -> port.diagnosis("", Optional.empty()).stream())
                         .map(ProbedPort::of)
                         .toList(),
-                said.waiting);
+                said.waiting,
+                said.journal);
     }
 
     private static LinkFacts plain(LinkFacts link) {

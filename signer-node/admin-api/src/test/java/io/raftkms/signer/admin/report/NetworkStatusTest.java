@@ -249,7 +249,8 @@ class NetworkStatusTest {
                 null,
                 null,
                 null,
-                false);
+                false,
+                null);
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)

@@ -284,7 +284,8 @@ class SigningVerdictTest {
                 null,
                 null,
                 null,
-                false);
+                false,
+                null);
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
 

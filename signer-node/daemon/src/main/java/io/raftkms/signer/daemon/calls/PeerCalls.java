@@ -14,6 +14,7 @@ import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.FileChainsReport;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.LiveReport;
@@ -98,6 +99,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code Definitions}
  * <tr><td>{@link #ROTATE}<td>{@code "rotate "}<td>a log entry<td>{@link AppendReply}<td>a voter with keys<td>a refusal
  *     <td>{@code RotationEntries}
+ * <tr><td>{@link #JOURNAL}<td>{@code "journal "}<td>{@link JournalPage}<td>the text {@code stored}<td>a voter with keys
+ *     <td>nothing<td>{@code JournalCopies}
  * <tr><td>{@link #OBSERVATIONS}<td>{@code "observations "}<td>{@link Observations.Question}<td>{@link Observations}<td>any
  *     member<td><td>{@code MemberObserver}
  * <tr><td>{@link #PAGES}<td>{@code "block-pages "}<td>{@link AskedPages}<td>{@link Pages}<td>any member<td>
@@ -233,6 +236,14 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can rotate a key")),
             new AppendReply(false, "the leader cannot read the rotation"));
 
+    public static final PeerCall<JournalPage, Boolean> JOURNAL = new PeerCall<>(
+            "page of a journal",
+            Marker.beforeBody("journal "),
+            jsonObject(JournalPage.class),
+            STORED,
+            Right.voterWithKeys(caller -> false),
+            false);
+
     /** The facts with which an older program answers cannot be read as a reply. */
     public static final PeerCall<Observations.Question, Observations> OBSERVATIONS = new PeerCall<>(
             "observations",
@@ -287,6 +298,7 @@ public final class PeerCalls {
             SEALED_KEYS,
             DEFINE,
             ROTATE,
+            JOURNAL,
             OBSERVATIONS,
             PAGES,
             STORE_PAGE,

@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.Precommit;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,16 @@ import org.jspecify.annotations.NullMarked;
  * @param timeMs when the other validators precommitted, by their clocks; the block's time if votes have none
  */
 @NullMarked
-public record ReadBlock(long height, int round, BlockId id, BlockMark mark, Optional<KeyId> absent, long timeMs) {
+public record ReadBlock(
+        long height,
+        int round,
+        BlockId id,
+        BlockMark mark,
+        Optional<KeyId> absent,
+        long timeMs,
+        int validators,
+        int othersAbsent,
+        String proposer) {
     /** @param marks of each of the cluster's keys. The most important one stands for the chain */
     static ReadBlock of(Commit commit, Map<KeyId, BlockMark> marks) {
         List<String> own = marks.keySet().stream().map(ReadBlock::address).toList();
@@ -39,7 +49,12 @@ public record ReadBlock(long height, int round, BlockId id, BlockMark mark, Opti
                 marks.keySet().stream()
                         .filter(key -> marks.get(key) == BlockMark.MISSED)
                         .findFirst(),
-                GoTime.isEncodable(time) ? time.toEpochMilli() : 0);
+                GoTime.isEncodable(time) ? time.toEpochMilli() : 0,
+                commit.validatorCount(),
+                commit.validatorCount()
+                        - commit.signers().size()
+                        - Collections.frequency(marks.values(), BlockMark.MISSED),
+                commit.proposer());
     }
 
     /** An unfinished commit does not show that a vote is missing. */

@@ -13,6 +13,7 @@ import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
 import io.raftkms.signer.daemon.chain.VotingShare;
+import io.raftkms.signer.daemon.missed.JournalCopies;
 import io.raftkms.signer.daemon.missed.MemberObserver;
 import io.raftkms.signer.daemon.missed.MissedBlocks;
 import io.raftkms.signer.daemon.missed.PageFiles;
@@ -37,7 +38,7 @@ record ChainParts(
                 System::nanoTime,
                 startup.clock(),
                 ChainTasks.threads("commit-reader"),
-                links.journal()::votesWait);
+                signing.times().load()::votesWait);
         MissedBlocks missed = new MissedBlocks(
                 cluster.member(),
                 signing.readers(),
@@ -64,7 +65,9 @@ record ChainParts(
 
     /** On a thread of its own, because a late sample counts as a stall of the whole process. */
     private static MemberObserver observe(Startup startup, MemberKeys keys, ClusterParts cluster, LinkParts links) {
-        MemberObserver observer = new MemberObserver(links.journal());
+        MemberObserver observer = links.observer();
+        JournalCopies copies = new JournalCopies(cluster.member(), observer, cluster.calls());
+        PeriodicCheck.start(cluster.checks(), JournalCopies.INTERVAL, "the copying of the journal", copies::send);
         PeriodicCheck.start(
                 startup.open().addScheduler("observer"),
                 MemberObserver.INTERVAL,

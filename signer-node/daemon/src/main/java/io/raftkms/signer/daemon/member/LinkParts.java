@@ -10,7 +10,8 @@ import io.raftkms.signer.daemon.admin.RevokedRelays;
 import io.raftkms.signer.daemon.admin.SiteDrills;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.metrics.RecentAnswers;
-import io.raftkms.signer.daemon.missed.RequestJournal;
+import io.raftkms.signer.daemon.missed.MemberObserver;
+import io.raftkms.signer.signing.leader.SignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkTimings;
@@ -33,7 +34,7 @@ record LinkParts(
         ValidatorLinks links,
         ClusterLeaderWatch leaderWatch,
         RecentAnswers recent,
-        RequestJournal journal,
+        MemberObserver observer,
         RevokedRelays revoked,
         RelayedRequests relayed,
         RelayCalls relays,
@@ -58,10 +59,11 @@ record LinkParts(
                 signing.suspects(),
                 new OwnContradictions(signing.contradictions())));
         cluster.audit().ifPresent(events::add);
-        RequestJournal journal = new RequestJournal(signing.signatures(), System::nanoTime);
+        SignatureService signatures = signing.times().journal().around(signing.signatures());
+        MemberObserver observer = new MemberObserver(signing.times().journal());
         LinkCollaborators collaborators = new LinkCollaborators(
                 LinkTimings.standard(leaderless),
-                journal,
+                signatures,
                 leaderWatch,
                 events,
                 startup.clock(),
@@ -80,7 +82,7 @@ record LinkParts(
         RelayGrants grants =
                 new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
         RelayedRequests relayed =
-                new RelayedRequests(journal, grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
+                new RelayedRequests(signatures, grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
         RelayCalls relays = new RelayCalls(
                 member,
                 leaderless,
@@ -88,6 +90,7 @@ record LinkParts(
                 signing.shown()::keys,
                 keys::network,
                 health.candidacy()::hasNoReason,
+                observer::receive,
                 startup.clock(),
                 System::nanoTime);
         signing.turns()
@@ -97,7 +100,7 @@ record LinkParts(
                 new SiteDrills(member, member.silence(), cluster::auditForwarded, cluster.ticks(), System::nanoTime);
         drills.useSite(startup.configuration().cluster());
         cluster.calls().serve(PeerCalls.DRILL, drills);
-        return new LinkParts(links, leaderWatch, recent, journal, revoked, relayed, relays, drills, blocking);
+        return new LinkParts(links, leaderWatch, recent, observer, revoked, relayed, relays, drills, blocking);
     }
 
     /** The last step of a start, so that the links close first. The admin side reports until their last answer. */

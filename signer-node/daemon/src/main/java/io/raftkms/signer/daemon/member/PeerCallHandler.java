@@ -9,7 +9,6 @@ import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.daemon.calls.PeerCalls;
-import io.raftkms.signer.daemon.missed.RequestJournal;
 import io.raftkms.signer.daemon.status.AnswersView;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.rpc.RelayMessages;
@@ -34,12 +33,7 @@ import org.slf4j.LoggerFactory;
 final class PeerCallHandler implements PeerHandler {
     /** What answers the calls. */
     record Served(
-            LeaderSigning signing,
-            RequestJournal journal,
-            ClusterView view,
-            AnswersView answers,
-            RelayedRequests relayed,
-            RelayCalls relays) {}
+            LeaderSigning signing, ClusterView view, AnswersView answers, RelayedRequests relayed, RelayCalls relays) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerCallHandler.class);
     /** A refused member tries again several times a second, so each refusal is logged only once in this time. */
@@ -89,11 +83,7 @@ final class PeerCallHandler implements PeerHandler {
 
     @Override
     public CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline) {
-        return served.thenCompose(there -> {
-            CompletableFuture<byte[]> reply = there.signing().signForwarded(caller, request, deadline);
-            there.journal().noteForwarded(request, reply);
-            return reply;
-        });
+        return served.thenCompose(there -> there.signing().signForwarded(caller, request, deadline));
     }
 
     @Override

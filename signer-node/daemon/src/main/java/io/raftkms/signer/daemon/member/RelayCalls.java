@@ -14,6 +14,7 @@ import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,6 +61,7 @@ final class RelayCalls {
     private final Supplier<List<KeyId>> shownKeys;
     private final Function<String, Network> networks;
     private final BooleanSupplier mayLead;
+    private final Consumer<JournalPage> journals;
     private final Clock clock;
     private final LongSupplier nanoTime;
     /** The one that was heard longest ago comes first. */
@@ -76,6 +79,7 @@ final class RelayCalls {
             Supplier<List<KeyId>> shownKeys,
             Function<String, Network> networks,
             BooleanSupplier mayLead,
+            Consumer<JournalPage> journals,
             Clock clock,
             LongSupplier nanoTime) {
         this.member = member;
@@ -84,6 +88,7 @@ final class RelayCalls {
         this.shownKeys = shownKeys;
         this.networks = networks;
         this.mayLead = mayLead;
+        this.journals = journals;
         this.clock = clock;
         this.nanoTime = nanoTime;
     }
@@ -127,6 +132,9 @@ final class RelayCalls {
                 .toList();
         List<KeyId> shown = shownKeys.get();
         Set<String> served = new HashSet<>(allowed);
+        if (said.journal() != null) {
+            journals.accept(said.journal().ofRelay(relay.name(), served));
+        }
         List<String> tooOldFor = Stream.concat(
                         shown.stream()
                                 .filter(key -> !said.reads(key.publicKey()))

@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.LogSettings;
@@ -126,6 +127,7 @@ public final class RunningMember implements AutoCloseable {
         cluster.member().onFsync(nanos -> {
             startup.metrics().took(SigningPhase.FSYNC, nanos);
             health.disk().fsyncTook(nanos);
+            signing.times().journal().took("", MissReason.SLOW_DISK, nanos);
             if (!cluster.member().leadership().ready()) {
                 pauseBegins.run();
             }

@@ -2,15 +2,20 @@ package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.GuessReturns;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
+import io.raftkms.signer.daemon.chain.VoteLoad;
 import io.raftkms.signer.daemon.chain.VotingShare;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.daemon.missed.RequestJournal;
 import io.raftkms.signer.daemon.rotation.RotationWatch;
+import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.leader.ClusterSignatureService;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.leader.Contradictions;
@@ -36,6 +41,7 @@ import java.util.concurrent.Executors;
 record SigningParts(
         ClusterSignatureService signatures,
         LeaderSigning leader,
+        Times times,
         ShownKeys shown,
         RotationWatch rotations,
         RequestOrigins origins,
@@ -50,6 +56,30 @@ record SigningParts(
         Guesses guesses,
         GuessFile signedGuesses,
         long run) {
+    /** Passes the leader's times on to those who use them. */
+    record Times(SignerMetrics metrics, RequestJournal journal, VoteLoad load) implements PhaseTimes {
+        @Override
+        public void took(SigningPhase phase, long nanos) {
+            metrics.took(phase, nanos);
+        }
+
+        @Override
+        public void waitedForTurn(String chainId, long nanos) {
+            journal.took(chainId, MissReason.ASKED_LATE, nanos);
+        }
+
+        @Override
+        public void waitedForCommit(String chainId, long nanos) {
+            load.committed(chainId, nanos);
+            journal.took(chainId, MissReason.SLOW_REPLICATION, nanos);
+        }
+
+        @Override
+        public void waitedForKey(String chainId, long nanos) {
+            journal.took(chainId, MissReason.SLOW_KEY, nanos);
+        }
+    }
+
     static SigningParts start(Startup startup, MemberKeys keys, ClusterParts cluster) {
         ClusterMember member = cluster.member();
         SignerMetrics metrics = startup.metrics();
@@ -85,12 +115,15 @@ record SigningParts(
         RequestOrigins origins = new RequestOrigins(System::nanoTime);
         DecisionListener unlogged =
                 cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
+        RequestJournal journal = RequestJournal.ofMember(member.self().name(), System::nanoTime);
+        PeriodicCheck.start(cluster.ticks(), RequestJournal.TICK, "the journal of requests", journal::tick);
+        Times times = new Times(metrics, journal, new VoteLoad());
         LeaderSigning leader = new LeaderSigning(
                 member,
                 release,
                 System::nanoTime,
                 unlogged,
-                metrics,
+                times,
                 origins,
                 conditions,
                 guesses,
@@ -105,6 +138,7 @@ record SigningParts(
         return new SigningParts(
                 signatures,
                 leader,
+                times,
                 linkKeys.shown(),
                 linkKeys.rotations(),
                 origins,

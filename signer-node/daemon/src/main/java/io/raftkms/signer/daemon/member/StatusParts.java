@@ -47,7 +47,7 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                 new AnswersView(cluster.member(), links.recent(), parts.chains().missed()::strips);
         cluster.peers()
                 .serve(new PeerCallHandler.Served(
-                        parts.signing().leader(), links.journal(), view, answers, links.relayed(), links.relays()));
+                        parts.signing().leader(), view, answers, links.relayed(), links.relays()));
         new ReadinessLog(view::recent).start(cluster.checks());
         new MemberSuccession(
                         cluster.member().certificates(),

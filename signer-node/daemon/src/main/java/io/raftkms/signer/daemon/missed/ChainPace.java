@@ -1,14 +1,17 @@
 package io.raftkms.signer.daemon.missed;
 
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.Observations.Asked;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.ReadBlock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -16,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The usual timing of one chain, learned from blocks that have the validator's vote. It tells when a signature was due, and how
- * long a request was on its way.
+ * The usual timing of one chain, learned from blocks that have the validator's vote. It tells when a signature was due, how long
+ * the node may wait for its signer, and whether the other validators explain a miss.
  *
  * <p>The clocks of the chain, the node and this member may show any time. Only intervals are compared: if the chain made a block
  * 7 s after one for which the node asked in time, then the request was due 7 s after that earlier request.
@@ -29,7 +32,18 @@ final class ChainPace {
     private static final long STEADY_MS = 4_000;
     private static final long SHORTEST_BLOCK_MS = 200;
 
-    private final Map<String, Long> usualTransit = new HashMap<>();
+    /** Waits differ by about this much on a healthy host. */
+    private static final long NOISE_MS = 100;
+
+    private static final int MOST_PROPOSERS = 1000;
+
+    /** By address, how many more of its last blocks left out a single vote than included it. */
+    private final Map<String, Integer> leftOut = new HashMap<>();
+
+    private long usualAbsent;
+    /** From the last time without any miss. */
+    private OptionalLong includedWaitMs = OptionalLong.empty();
+
     private OptionalLong byRequests = OptionalLong.empty();
     private long byReading;
     private long steadySinceMs;
@@ -58,34 +72,66 @@ final class ChainPace {
                         .mapToLong(i -> all.get(i).timeMs() - all.get(i - 1).timeMs()))
                 .ifPresent(usual -> blockMs = Math.max(SHORTEST_BLOCK_MS, usual));
 
-        Map<Long, List<Asked>> precommits = requests.stream()
-                .filter(one -> one.step() == Step.PRECOMMIT)
-                .collect(Collectors.groupingBy(Asked::height));
-        Function<ReadBlock, Stream<Asked>> included =
-                block -> precommits.getOrDefault(block.height(), List.of()).stream()
-                        .filter(one -> block.mark().hasVote() && one.round() == block.round());
-        // The last votes before an outage are often late already, so one or two of them prove nothing.
-        long[] offsets = all.stream()
-                .flatMapToLong(
-                        block -> included.apply(block).limit(1).mapToLong(one -> one.arrivedMs() - block.timeMs()))
-                .toArray();
-        if (offsets.length < ChainRecorder.VOTES_AFTER) {
-            return;
+        quartile(all.stream().filter(block -> block.mark().hasVote()).mapToLong(ReadBlock::othersAbsent))
+                .ifPresent(usual -> usualAbsent = usual);
+        Map<Long, List<Asked>> byHeight =
+                requests.stream().filter(one -> one.code() == null).collect(Collectors.groupingBy(Asked::height));
+        List<Long> offsets = new ArrayList<>();
+        List<Long> waits = new ArrayList<>();
+        for (ReadBlock block : all) {
+            List<Asked> asked = byHeight.getOrDefault(block.height(), List.of()).stream()
+                    .filter(one -> block.mark().hasVote() && one.round() == block.round())
+                    .toList();
+            asked.stream()
+                    .filter(one -> one.step() == Step.PRECOMMIT)
+                    .findFirst()
+                    .ifPresent(vote -> {
+                        long waitedMs = asked.stream()
+                                .filter(one -> one.connection() == vote.connection())
+                                .mapToLong(Asked::tookMs)
+                                .sum();
+                        // Without the waits, so that a signer that is always slow does not become the standard.
+                        offsets.add(vote.answeredMs() - waitedMs - block.timeMs());
+                        waits.add(waitedMs);
+                    });
         }
-        byRequests = quartile(LongStream.of(offsets));
-
-        // If the node's clock has jumped in between, the longer transit keeps the jump from looking like a delay.
-        Map<String, Long> transit = shortestTransit(earlier.stream().flatMap(included));
-        shortestTransit(later.stream().flatMap(included)).forEach((link, ms) -> transit.merge(link, ms, Math::max));
-        usualTransit.clear();
-        usualTransit.putAll(shortestTransit(requests.stream()));
-        usualTransit.putAll(transit);
+        // The last votes before an outage are often late already, so one or two of them prove nothing.
+        if (offsets.size() >= ChainRecorder.VOTES_AFTER) {
+            byRequests = quartile(offsets.stream().mapToLong(Long::longValue));
+        }
+        if (earlier.size() >= ChainRecorder.VOTES_AFTER
+                && waits.size() >= earlier.size()
+                && earlier.stream().allMatch(block -> block.mark().hasVote())) {
+            includedWaitMs = quartile(waits.stream().limit(earlier.size()).mapToLong(Long::longValue));
+        }
     }
 
-    private static Map<String, Long> shortestTransit(Stream<Asked> requests) {
-        return requests.filter(one -> one.stampMs() > 0)
-                .collect(
-                        Collectors.toMap(Asked::link, one -> one.arrivedMs() - one.stampMs(), Math::min, HashMap::new));
+    /** Counts for the proposer of {@code next} whether it has included the validator's vote for {@code block}. */
+    void proposed(ReadBlock block, ReadBlock next) {
+        if (block.mark().hasVote()) {
+            leftOut.computeIfPresent(next.proposer(), (proposer, count) -> count > 1 ? count / 2 : null);
+        } else if (block.mark() == BlockMark.MISSED && next.mark().hasVote() && leftOut.size() < MOST_PROPOSERS) {
+            leftOut.merge(next.proposer(), 1, Integer::sum);
+        }
+    }
+
+    /** Whether a tenth of the validators, and at least two, were absent beyond the usual ones. */
+    boolean manyMissed(ReadBlock block) {
+        return isExact() && block.othersAbsent() - usualAbsent >= Math.max(2, block.validators() / 10);
+    }
+
+    /** For a vote that was signed in time. The next block's proposer has chosen the votes. */
+    MissFinding whyNotIncluded(ReadBlock block, Optional<ReadBlock> next) {
+        Optional<String> proposer = next.map(ReadBlock::proposer).filter(address -> !address.isEmpty());
+        MissReason reason = MissReason.SIGNED_IN_TIME;
+        if (block.othersAbsent() - usualAbsent >= Math.max(2, block.validators() / 20)) {
+            reason = MissReason.OTHERS_MISSED;
+        } else if (proposer.map(leftOut::get).orElse(0) >= 2
+                && leftOut.size() <= Math.max(1, block.validators() / 10)) {
+            reason = MissReason.LEFT_OUT;
+        }
+        return MissFinding.of(reason)
+                .in(proposer.map(address -> "next proposer " + address).orElse(null));
     }
 
     /** Faults only make things later, so a low value is the usual one. */
@@ -113,11 +159,16 @@ final class ChainPace {
         return byRequests.isPresent();
     }
 
-    /** How much longer than usual the request took from the node to the member; 0 if that is unknown. */
-    long delayMs(Asked request) {
-        Long usual = usualTransit.get(request.link());
-        return usual == null || request.stampMs() == 0
-                ? 0
-                : Math.max(0, request.arrivedMs() - request.stampMs() - usual);
+    /** Whether votes have waited about as long without any miss. Every other explanation then goes first. */
+    boolean isOrdinary(long waitedMs) {
+        return waitedMs < blockMs / 2 && 2 * waitedMs <= 3 * includedWaitMs.orElse(0);
+    }
+
+    /**
+     * The sum of the waits at one height that explains a miss. RPC does not show how long proposers wait for late votes. So this is
+     * a quarter of the block time, or less if the included votes have waited far less.
+     */
+    long allowedWaitMs() {
+        return Math.min(blockMs / 4, 2 * includedWaitMs.orElse(blockMs) + Math.max(NOISE_MS, blockMs / 10));
     }
 }

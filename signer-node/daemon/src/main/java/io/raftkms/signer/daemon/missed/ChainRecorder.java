@@ -32,7 +32,7 @@ import org.jspecify.annotations.NullMarked;
  * Writes the record of one chain while this member leads. It continues where the last leader's record ends, and reads the blocks
  * in between. One thread at a time calls {@link #advance}.
  *
- * <p>The request that explains a miss often arrives only when the fault is over. So a cause is shown at once, but it is stored,
+ * <p>The request that explains a miss often arrives only when the fault is over. So a cause is shown within seconds, but it is stored,
  * counted and logged only when the validator votes again, or after {@link #SETTLE_MS}.
  */
 @NullMarked
@@ -47,6 +47,9 @@ final class ChainRecorder {
     static final int DETAILED = 30;
 
     private static final long ASK_MS = 3_000;
+
+    /** Until the journals of the relay and the other members have arrived. */
+    private static final long JOURNALS_MS = 1_500;
 
     private static final int READ_ATTEMPTS = 6;
     private static final int PAGE_BLOCKS = 200;
@@ -159,7 +162,7 @@ final class ChainRecorder {
         long endMs = nowMs.getAsLong() - (first.timeMs() - takenTimeMs);
         fault = stored.rows(new HeightRange(next - 1, next - 1)).stream()
                 .map(miss -> new MissJudge.Fault(MissCause.ofWord(miss.cause()), endMs - SETTLE_MS, endMs))
-                .filter(last -> last.cause() == MissCause.RELAY || last.cause() == MissCause.CLUSTER)
+                .filter(last -> last.isOfSigner() || last.cause() == MissCause.NODE)
                 .findFirst();
         recallLastVotes();
     }
@@ -214,6 +217,11 @@ final class ChainRecorder {
                 }
             }
             retry.reset();
+            ReadBlock before =
+                    pending.isEmpty() ? earlier.peekLast() : pending.getLast().block();
+            if (before != null && before.height() == next - 1) {
+                pace.proposed(before, block);
+            }
             pending.addLast(new Pending(block, nowMs.getAsLong()));
             takenTimeMs = block.timeMs();
             next++;
@@ -236,12 +244,16 @@ final class ChainRecorder {
             fault = Optional.empty();
             settle(List.of());
         }
-        if (pending.isEmpty()) {
+        List<ReadBlock> blocks = pending.stream()
+                .takeWhile(one ->
+                        all || !MissJudge.mayHaveMiss(one.block()) || nowMs.getAsLong() - one.sinceMs() >= JOURNALS_MS)
+                .map(Pending::block)
+                .toList();
+        if (blocks.isEmpty()) {
             return;
         }
-        List<ReadBlock> blocks = pending.stream().map(Pending::block).toList();
-        List<ReadBlock> known =
-                Stream.concat(blocks.stream(), ahead.values().stream()).toList();
+        List<ReadBlock> known = Stream.concat(pending.stream().map(Pending::block), ahead.values().stream())
+                .toList();
         long votesLeft = known.stream().filter(block -> block.mark().hasVote()).count();
         boolean due = (votesLeft >= VOTES_AFTER && pace.isExact()) || nowMs.getAsLong() - askedMs >= ASK_MS;
         if (!all && !(due && around.mayAsk())) {
@@ -255,7 +267,8 @@ final class ChainRecorder {
                 evidence,
                 pace,
                 ms -> syncing.headMap(ms, true).values().stream().anyMatch(end -> ms <= end),
-                fault);
+                fault,
+                askedMs - JOURNALS_MS);
         Map<Long, ReadBlock> byHeight = new HashMap<>();
         Stream.concat(earlier.stream(), known.stream()).forEach(block -> byHeight.put(block.height(), block));
         provisional = new ArrayList<>();

@@ -1,8 +1,9 @@
 package io.raftkms.signer.daemon.missed;
 
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.Observations;
-import io.raftkms.signer.admin.api.Observations.Asked;
 import io.raftkms.signer.admin.api.Observations.Condition;
+import io.raftkms.signer.admin.api.Observations.Span;
 import io.raftkms.signer.admin.api.ObservedState;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.RelayReport;
@@ -16,12 +17,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Samples what one member knows about the leader and about each chain's links, and reports that as {@link Observations}. */
+/** Samples the leader and each chain's links, collects all journals, and reports both as {@link Observations}. */
 @NullMarked
 public final class MemberObserver {
     public static final Duration INTERVAL = Duration.ofMillis(500);
@@ -30,7 +33,8 @@ public final class MemberObserver {
     static final long SILENT_MS = 2500;
 
     private static final long SPARE_MS = 10_000;
-    private static final long STALLED_MS = 1500;
+    static final long STALLED_MS = 1500;
+    private static final int MOST_UNREAD = 64;
     private static final Condition SILENT = new Condition(ObservedState.RELAY_SILENT, null, true);
 
     /** Requests with these refusals do not reach the {@link RequestJournal}. */
@@ -44,9 +48,15 @@ public final class MemberObserver {
             ReasonCode.KEY_NOT_CONFIGURED);
 
     private final RequestJournal journal;
+    private final JournalStore store = new JournalStore();
+    /** With the times of their arrival. The threads that bring them also carry votes, and must not wait for this object. */
+    private final Queue<Map.Entry<JournalPage, Long>> unread = new ArrayBlockingQueue<>(MOST_UNREAD);
+
     private final Timeline leader = new Timeline();
     private final Map<String, Timeline> links = new HashMap<>();
     private final long startedMs;
+    private volatile Set<String> admitted = Set.of();
+    private long ownFrom;
     private long sampledMs;
     /** A member that was stalled or cut off cannot tell whether a relay called at that time. */
     private long attentiveSinceMs;
@@ -56,6 +66,24 @@ public final class MemberObserver {
         this.startedMs = journal.nowMs();
         this.sampledMs = startedMs;
         this.attentiveSinceMs = startedMs;
+    }
+
+    /** Returns at once, and says whether there was room for the page. */
+    public boolean receive(JournalPage page) {
+        return page.isEmpty() || unread.offer(Map.entry(page, journal.nowMs()));
+    }
+
+    JournalPage ownPage(long from) {
+        return journal.page(from, JournalPage.MOST_ENTRIES, admitted);
+    }
+
+    private void readPages() {
+        JournalPage own = journal.page(ownFrom, JournalPage.MOST_ENTRIES, Set.of());
+        ownFrom = own.next();
+        store.add(own, own.nowMs());
+        for (var page = unread.poll(); page != null; page = unread.poll()) {
+            store.add(page.getKey(), page.getValue());
+        }
     }
 
     /**
@@ -82,7 +110,12 @@ public final class MemberObserver {
                                 .flatMap(relay -> relay.links().stream()
                                         .map(link -> new Way(relay.name(), link, relay.heardMs()))))
                 .collect(Collectors.groupingBy(way -> way.link().chainId()));
-        journal.retain(chains);
+        admitted = direct.stream()
+                .filter(link -> link.state().equals(LinkState.ADMITTED.text()))
+                .map(LinkFacts::chainId)
+                .collect(Collectors.toSet());
+        readPages();
+        store.retain(chains);
         links.keySet().retainAll(chains);
         for (String chain : chains) {
             Timeline line = links.computeIfAbsent(chain, id -> new Timeline());
@@ -133,8 +166,7 @@ public final class MemberObserver {
             if (last != null && REFUSED_BY_LINK.contains(last.reasonCode())) {
                 return new Condition(ObservedState.REFUSING, last.reasonCode().word(), relayed);
             }
-            return new Condition(
-                    relayed && link.answers().late() > 1 ? ObservedState.SLOW : ObservedState.ADMITTED, null, relayed);
+            return new Condition(ObservedState.ADMITTED, null, relayed);
         }
         if (link.state().equals(LinkState.PARKED.text()) || link.state().equals(LinkState.HANDSHAKE.text())) {
             return new Condition(ObservedState.PARKED, null, relayed);
@@ -151,21 +183,17 @@ public final class MemberObserver {
         };
     }
 
+    /** The question for another member. This one has all journals since its start, unless it does not hear the relay. */
+    synchronized Observations.Question question(String chainId, long fromHeight) {
+        boolean deaf = links.getOrDefault(chainId, new Timeline()).last().equals(Optional.of(SILENT));
+        return new Observations.Question(chainId, fromHeight, deaf ? 0 : Math.max(0, sampledMs - startedMs - SPARE_MS));
+    }
+
     synchronized Observations answer(Observations.Question question) {
-        List<Asked> all = journal.requests(question.chainId());
-        long completeSince = all.size() < RequestJournal.KEPT
-                ? startedMs
-                : all.stream().mapToLong(Asked::answeredMs).min().orElseThrow();
-        // A node that has fallen behind asks for lower heights, so the latest requests are always included.
-        long now = journal.nowMs();
-        return new Observations(
-                now,
-                completeSince,
-                leader.spans(),
-                links.getOrDefault(question.chainId(), new Timeline()).spans(),
-                all.stream()
-                        .filter(one -> one.height() >= question.fromHeight()
-                                || now - one.answeredMs() < 2 * ChainRecorder.SETTLE_MS)
-                        .toList());
+        readPages();
+        List<Span> link = links.getOrDefault(question.chainId(), new Timeline()).spans();
+        return store.complete(
+                new Observations(journal.by(), journal.nowMs(), startedMs, leader.spans(), link, List.of(), List.of()),
+                question);
     }
 }

@@ -1,34 +1,123 @@
 package io.raftkms.signer.daemon.missed;
 
-import io.raftkms.consensus.FailoverBudget;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.Observations.Asked;
 import io.raftkms.signer.admin.api.Observations.Condition;
+import io.raftkms.signer.admin.api.Observations.Delay;
 import io.raftkms.signer.admin.api.Observations.Span;
 import io.raftkms.signer.admin.api.ObservedState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The observations of all members that answered, on the clock of the member that asked. */
 @NullMarked
 final class MissEvidence {
+    /** The clocks of two processes are matched to about one trip between them. */
+    private static final long SLACK_MS = 500;
+
     private final List<Observations> members;
+    private final Map<List<Object>, List<Asked>> byPosition;
     private final List<Asked> requests;
 
     MissEvidence(List<Observations> members) {
         this.members = members;
-        this.requests = members.stream()
+        Map<Long, Asked> all = members.stream()
                 .flatMap(member -> member.requests().stream())
+                .collect(Collectors.toMap(
+                        one -> one.id() == 0 ? one.hashCode() : one.id(),
+                        one -> one,
+                        (own, other) -> other.orLater(own)));
+        this.byPosition = all.values().stream().collect(Collectors.groupingBy(MissEvidence::position));
+        this.requests = all.values().stream()
+                .filter(one -> one.node() != null || sameAs(one).allMatch(other -> other.node() == null))
                 .sorted(Comparator.comparingLong(Asked::arrivedMs))
                 .toList();
     }
 
-    /** In the order of their arrival. */
+    private static List<Object> position(Asked one) {
+        return List.of(one.link(), one.key(), one.height(), one.round(), one.step());
+    }
+
+    private Stream<Asked> sameAs(Asked request) {
+        return byPosition.getOrDefault(position(request), List.of()).stream();
+    }
+
+    /** Each as it was measured nearest to its node, in the order of their arrival. */
     List<Asked> requests() {
         return requests;
+    }
+
+    /** A request as the member measured it that signed first, or else held it longest. Its attempts count as one. */
+    Optional<Asked> inCluster(Asked request) {
+        if (request.node() == null) {
+            return Optional.of(request);
+        }
+        return sameAs(request)
+                .filter(one ->
+                        one.node() == null && (one.connection() == request.connection() || one.connection() == 0))
+                .filter(one -> one.answeredMs() >= request.arrivedMs() - SLACK_MS
+                        && one.arrivedMs() <= request.answeredMs() + SLACK_MS)
+                .sorted(Comparator.comparingLong(Asked::arrivedMs))
+                .collect(Collectors.toMap(
+                        one -> String.valueOf(one.by()),
+                        one -> one,
+                        (first, next) -> first.code() == null
+                                ? first
+                                : first.until(next.answeredMs(), next.code(), next.refused())))
+                .values()
+                .stream()
+                .min(Comparator.comparing((Asked one) -> one.code() != null)
+                        .thenComparingLong(one -> one.code() == null ? one.answeredMs() : -one.tookMs()));
+    }
+
+    /** The part of the node's wait that no member accounts for. */
+    long outsideMs(Asked request) {
+        return Math.max(
+                0, request.tookMs() - inCluster(request).map(Asked::tookMs).orElse(0L));
+    }
+
+    /** The processes that had this delay for at least a third of the time. */
+    List<String> delayed(MissReason reason, Window window) {
+        String word = reason.word();
+        return members.stream()
+                .flatMap(member -> member.delays().stream())
+                .filter(one -> one.toMs() >= window.fromMs()
+                        && one.fromMs() <= window.toMs()
+                        && one.reason().equals(word))
+                // A disk may be busy all the time with fsyncs that are too short to explain the wait.
+                .filter(one -> reason != MissReason.SLOW_DISK || 4 * (one.toMs() - one.fromMs()) >= window.length())
+                .collect(Collectors.groupingBy(Delay::by))
+                .entrySet()
+                .stream()
+                .filter(process -> window.shows(
+                        ms -> process.getValue().stream().anyMatch(one -> one.fromMs() <= ms && ms < one.toMs())))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /** Whether a member does not answer now, or has started since that moment. */
+    boolean isUnaccountedFor(String by, long ms) {
+        return members.stream()
+                .noneMatch(member ->
+                        by.equals(member.by()) && member.leader().stream().anyMatch(span -> span.fromMs() <= ms));
+    }
+
+    boolean wasFollowing(@Nullable String by, long ms) {
+        return best(
+                        members.stream()
+                                .filter(member -> by != null && by.equals(member.by()))
+                                .flatMap(member -> member.leader().stream()),
+                        ms)
+                .filter(then -> then.state() != ObservedState.LEADING)
+                .isPresent();
     }
 
     Optional<ObservedState> leaderAt(long ms) {
@@ -40,60 +129,9 @@ final class MissEvidence {
         return best(members.stream().flatMap(member -> member.link().stream()), ms);
     }
 
-    /**
-     * Whether the member that got the node's requests at that moment has answered, and still knows them all. A relay asks the
-     * leader. A direct link that is only parked shows nothing, unless every member was watching.
-     */
+    /** Whether a member still knows all requests since that moment. */
     boolean isCompleteAt(long ms) {
-        List<Observations> aware = members.stream()
-                .filter(member -> member.completeSinceMs() <= ms
-                        && best(member.link().stream(), ms).isPresent())
-                .toList();
-        return aware.size() == members.size()
-                || aware.stream().anyMatch(member -> {
-                    Condition link = best(member.link().stream(), ms).orElseThrow();
-                    return link.relayed()
-                            ? best(member.leader().stream(), ms)
-                                    .filter(then -> then.state() == ObservedState.LEADING)
-                                    .isPresent()
-                            : link.state() == ObservedState.ADMITTED;
-                });
-    }
-
-    /** Whether the connection to the node later turned out to be dead, before any further request arrived. */
-    boolean wasCutAt(long ms) {
-        long next = requests.stream()
-                .mapToLong(Asked::arrivedMs)
-                .filter(arrived -> arrived > ms)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return gaveUpLink(ms, next)
-                || members.stream()
-                        .flatMap(member -> member.link().stream())
-                        .filter(span ->
-                                span.toMs() >= ms && span.fromMs() < Math.min(next, ms + ChainRecorder.SETTLE_MS))
-                        .flatMap(span -> linkAt((span.fromMs() + span.toMs()) / 2).stream())
-                        .anyMatch(later -> later.state() == ObservedState.NODE_UNREACHABLE);
-    }
-
-    /**
-     * Whether the node was silent for as long as it waits for an answer, and then left its direct link. It may have asked for its
-     * public key, and that request has no timestamp that would show the wait.
-     */
-    private boolean gaveUpLink(long ms, long nextMs) {
-        long deadline = FailoverBudget.NODE_DEADLINE.toMillis();
-        boolean waited = requests.stream().mapToLong(Asked::arrivedMs).filter(arrived -> arrived <= ms).max().stream()
-                .anyMatch(last -> nextMs >= last + deadline && nextMs < last + 2 * deadline);
-        return waited
-                && members.stream()
-                        .anyMatch(member -> hasDirectLink(member, ms, ObservedState.ADMITTED)
-                                && hasDirectLink(member, nextMs + MemberObserver.SILENT_MS, ObservedState.PARKED));
-    }
-
-    private static boolean hasDirectLink(Observations member, long ms, ObservedState state) {
-        return best(member.link().stream(), ms)
-                .filter(link -> !link.relayed() && link.state() == state)
-                .isPresent();
+        return members.stream().anyMatch(member -> member.completeSinceMs() <= ms);
     }
 
     private static Optional<Condition> best(Stream<Span> spans, long ms) {

@@ -98,7 +98,7 @@ public final class MissedBlocks {
         shared.serve(calls);
         calls.serve(
                 PeerCalls.OBSERVATIONS,
-                (caller, question) -> CompletableFuture.completedFuture(observer.answer(question)));
+                (caller, question) -> CompletableFuture.supplyAsync(() -> observer.answer(question), threads));
         return () -> {
             disk.shutdown();
             disk.awaitTermination(1, TimeUnit.SECONDS);
@@ -221,7 +221,7 @@ public final class MissedBlocks {
 
         @Override
         public List<Observations> observe(long fromHeight) {
-            Observations.Question question = new Observations.Question(chainId, fromHeight);
+            Observations.Question question = observer.question(chainId, fromHeight);
             List<CompletableFuture<Observations>> asked = shared.others()
                     .filter(member.group()::isVoterWithKeys)
                     .map(other -> {
@@ -232,7 +232,9 @@ public final class MissedBlocks {
                                         told == null ? Observations.NONE : told.at((askedMs + nowMs()) / 2));
                     })
                     .toList();
-            return Stream.concat(asked.stream().map(CompletableFuture::join), Stream.of(observer.answer(question)))
+            return Stream.concat(
+                            Stream.of(observer.answer(new Observations.Question(chainId, fromHeight, 0L))),
+                            asked.stream().map(CompletableFuture::join))
                     .toList();
         }
 

@@ -1,157 +1,205 @@
 package io.raftkms.signer.daemon.missed;
 
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.signer.admin.api.JournalPage;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.Observations.Asked;
-import io.raftkms.signer.signing.leader.ForwardCodec;
-import io.raftkms.signer.signing.leader.ForwardFormatException;
-import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.admin.api.Observations.Delay;
 import io.raftkms.signer.signing.leader.RotationState;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
-import java.time.Instant;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes requests on to the signature service, and remembers the latest votes and proposals of each chain. Signing never waits
- * for a reader, because the journal has no lock.
+ * What one relay or member measures by its own clock: when each request came and when its answer left, which parts were slow,
+ * and when the process did not run. Signing never waits for a reader, because the journal has no lock.
  */
 @NullMarked
-public final class RequestJournal implements SignatureService {
-    /** For each chain, which is about 250 blocks and 50 KB. */
-    static final int KEPT = 512;
+public final class RequestJournal {
+    /** For {@link #tick}. */
+    public static final Duration TICK = Duration.ofMillis(100);
 
-    /** A vote has waited if it took so much longer than the fastest recent ones of its chain, whose device may be slow. */
-    private static final long WAIT_MS = 50;
+    private static final int KEPT = 4096;
+    private static final long STALLED_MS = 350;
+    private static final long LONG_OPEN_MS = 500;
+    /** A part that takes less explains no miss. */
+    private static final long SLOW_MS = 25;
 
-    /** A refusal or a repeated vote needs no commit, so its time says nothing about the distance to the majority. */
-    private static final long INSTANT_MS = 5;
-
-    private final SignatureService signatures;
-    private final AtomicLong answered = new AtomicLong();
-    private final AtomicLong waited = new AtomicLong();
+    private final String by;
+    private final Optional<String> relayLink;
     private final LongSupplier nanoTime;
-    private final Map<String, Ring> chains = new ConcurrentHashMap<>();
+    private final long run = ThreadLocalRandom.current().nextLong();
+    private final AtomicLong ids = new AtomicLong(run);
+    private final AtomicLong count = new AtomicLong();
+    private final AtomicReferenceArray<@Nullable Entry> ring = new AtomicReferenceArray<>(KEPT);
+    private final Map<Long, Map.Entry<String, Asked>> open = new ConcurrentHashMap<>();
+    private long tickedMs;
 
-    private record Ring(AtomicReferenceArray<@Nullable Asked> slots, AtomicLong count, AtomicLong fastestMs) {}
+    private record Entry(long number, String chainId, Record fact) {}
 
-    public RequestJournal(SignatureService signatures, LongSupplier nanoTime) {
-        this.signatures = signatures;
+    private RequestJournal(String by, Optional<String> relayLink, LongSupplier nanoTime) {
+        this.by = by;
+        this.relayLink = relayLink;
         this.nanoTime = nanoTime;
+        this.tickedMs = nowMs();
     }
 
-    @Override
-    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return signatures.publicKey(chainId, validator);
+    public static RequestJournal ofMember(String name, LongSupplier nanoTime) {
+        return new RequestJournal("member " + name, Optional.empty(), nanoTime);
     }
 
-    @Override
-    public Optional<ConsensusPublicKey> nextKey(String chainId) {
-        return signatures.nextKey(chainId);
+    public static RequestJournal ofRelay(String name, LongSupplier nanoTime) {
+        return new RequestJournal("relay " + name, Optional.of(RelayIdentity.commonName(name)), nanoTime);
     }
 
-    @Override
-    public CompletableFuture<RotationState> followRotation(KeyId next) {
-        return signatures.followRotation(next);
-    }
-
-    @Override
-    public CompletableFuture<SignatureResult> sign(
-            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
-        // For a relay's request, receivedNanos includes the wait in the relay.
-        long arrivedMs = nowMs();
-        CompletableFuture<SignatureResult> result = signatures.sign(validator, connection, key, request, receivedNanos);
-        result.thenAccept(answer -> note(validator, key, request, arrivedMs, answer));
-        return result;
-    }
-
-    private void note(
-            String link, ConsensusPublicKey key, PrivvalRequest request, long arrivedMs, SignatureResult answer) {
-        Instant stamp;
-        BlockId block;
-        if (request instanceof PrivvalRequest.SignVote asked) {
-            stamp = asked.vote().timestamp();
-            block = asked.vote().blockId();
-        } else if (request instanceof PrivvalRequest.SignProposal asked) {
-            stamp = asked.proposal().timestamp();
-            block = asked.proposal().blockId();
-        } else {
-            return;
-        }
-        Ring ring = ring(((PrivvalRequest.OfChain) request).chainId());
-        long tookMs = nowMs() - arrivedMs;
-        countWait(ring, tookMs);
-        DecisionLog.position(request)
-                .ifPresent(at -> ring.slots.set(
-                        (int) (ring.count.getAndIncrement() % KEPT),
-                        new Asked(
-                                tag(key),
-                                at.height(),
-                                at.round(),
-                                at.step(),
-                                tag(block),
-                                link.intern(),
-                                Math.max(0, stamp.toEpochMilli()),
-                                arrivedMs,
-                                tookMs,
-                                code(answer),
-                                answer instanceof SignatureResult.Refused)));
-    }
-
-    /** Counts for {@link #votesWait} a request that a peer has just forwarded. That peer's journal remembers it. */
-    public void noteForwarded(byte[] request, CompletableFuture<byte[]> reply) {
-        long arrivedMs = nowMs();
-        try {
-            if (ForwardCodec.decodeRequest(request) instanceof SigningRequest asked) {
-                Ring ring = ring(asked.key().chainId());
-                CompletableFuture<Void> unused = reply.thenRun(() -> countWait(ring, nowMs() - arrivedMs));
+    /** The same service, with its votes and proposals measured. */
+    public SignatureService around(SignatureService signatures) {
+        return new SignatureService() {
+            @Override
+            public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+                return signatures.publicKey(chainId, validator);
             }
-        } catch (ForwardFormatException invalid) {
-            // The reply says so.
+
+            @Override
+            public CompletableFuture<Void> keysChecked() {
+                return signatures.keysChecked();
+            }
+
+            @Override
+            public Optional<ConsensusPublicKey> nextKey(String chainId) {
+                return signatures.nextKey(chainId);
+            }
+
+            @Override
+            public CompletableFuture<RotationState> followRotation(KeyId next) {
+                return signatures.followRotation(next);
+            }
+
+            @Override
+            public CompletableFuture<SignatureResult> sign(
+                    String validator,
+                    long connection,
+                    ConsensusPublicKey key,
+                    PrivvalRequest request,
+                    long receivedNanos) {
+                // On a member, receivedNanos includes the wait in the relay.
+                long arrivedMs = nowMs();
+                var result = signatures.sign(validator, connection, key, request, receivedNanos);
+                DecisionLog.position(request)
+                        .ifPresent(at -> follow(
+                                ((PrivvalRequest.OfChain) request).chainId(),
+                                new Asked(
+                                        ids.incrementAndGet(),
+                                        by,
+                                        tag(key),
+                                        at.height(),
+                                        at.round(),
+                                        at.step(),
+                                        request instanceof PrivvalRequest.SignProposal asked
+                                                ? tag(asked.proposal().blockId())
+                                                : 0,
+                                        relayLink.orElse(validator),
+                                        relayLink.isPresent() ? validator : null,
+                                        connection,
+                                        arrivedMs,
+                                        0,
+                                        Asked.WAITING,
+                                        false),
+                                result));
+                return result;
+            }
+        };
+    }
+
+    private void follow(String chainId, Asked asked, CompletableFuture<SignatureResult> result) {
+        open.put(asked.id(), Map.entry(chainId, asked));
+        CompletableFuture<SignatureResult> unused = result.whenComplete((answer, defect) -> {
+            open.remove(asked.id());
+            add(chainId, asked.until(nowMs(), code(answer), answer instanceof SignatureResult.Refused));
+        });
+    }
+
+    /** Notes that a part has just taken this long. The chain id is empty if all chains have waited. */
+    public void took(String chainId, MissReason part, long nanos) {
+        long ms = TimeUnit.NANOSECONDS.toMillis(nanos);
+        if (ms >= SLOW_MS) {
+            add(chainId, new Delay(by, chainId, part.word(), nowMs() - ms, nowMs()));
         }
     }
 
-    private Ring ring(String chainId) {
-        return chains.computeIfAbsent(
-                chainId, id -> new Ring(new AtomicReferenceArray<>(KEPT), new AtomicLong(), new AtomicLong()));
+    /** Notes a stall, in which requests wait unread, and the requests that have been open for long. Called by one thread. */
+    public void tick() {
+        long now = nowMs();
+        if (now - tickedMs > STALLED_MS) {
+            MissReason stall = relayLink.isPresent() ? MissReason.RELAY_SILENT : MissReason.MEMBER_SILENT;
+            add("", new Delay(by, "", stall.word(), tickedMs, now));
+        }
+        if (Math.floorDiv(now, LONG_OPEN_MS) != Math.floorDiv(tickedMs, LONG_OPEN_MS)) {
+            open.values().stream()
+                    .filter(one -> now - one.getValue().arrivedMs() >= LONG_OPEN_MS)
+                    .forEach(one -> add(one.getKey(), one.getValue().until(now, Asked.WAITING, false)));
+        }
+        tickedMs = now;
     }
 
-    private void countWait(Ring ring, long tookMs) {
-        long fastestMs =
-                ring.fastestMs.updateAndGet(before -> tookMs <= INSTANT_MS ? before : Math.min(before + 1, tookMs));
-        answered.incrementAndGet();
-        waited.addAndGet(tookMs - fastestMs > WAIT_MS ? 1 : 0);
+    private void add(String chainId, Record fact) {
+        long number = count.getAndIncrement();
+        ring.set((int) (number % KEPT), new Entry(number, chainId, fact));
     }
 
-    /** Whether more than a quarter of the requests since the last call have waited. */
-    public boolean votesWait() {
-        return 4 * waited.getAndSet(0) > answered.getAndSet(0);
+    /**
+     * Returns the entries that a reader does not have yet.
+     *
+     * @param from {@link JournalPage#next} of the reader's last page, or 0
+     */
+    public JournalPage page(long from, int most, Set<String> admitted) {
+        Map<String, List<Asked>> requests = new HashMap<>();
+        List<Delay> delays = new ArrayList<>();
+        long next = Math.max(from, count.get() - KEPT);
+        for (long end = next + most; next < end; next++) {
+            Entry entry = ring.get((int) (next % KEPT));
+            if (entry == null || entry.number() < next) {
+                break;
+            } else if (entry.fact() instanceof Asked asked) {
+                requests.computeIfAbsent(entry.chainId(), id -> new ArrayList<>())
+                        .add(asked);
+            } else {
+                delays.add((Delay) entry.fact());
+            }
+        }
+        return new JournalPage(run, nowMs(), next, requests, delays, admitted);
     }
 
-    private static @Nullable String code(SignatureResult answer) {
+    private static @Nullable String code(@Nullable SignatureResult answer) {
         if (answer instanceof SignatureResult.Refused refused) {
             return refused.reason().code().word();
         }
-        return answer instanceof SignatureResult.Unanswered silent
-                ? silent.reason().code().word()
-                : null;
+        if (answer instanceof SignatureResult.Unanswered silent) {
+            return silent.reason().code().word();
+        }
+        return answer == null ? ReasonCode.DEFECT.word() : null;
     }
 
     static int tag(ConsensusPublicKey key) {
@@ -162,19 +210,8 @@ public final class RequestJournal implements SignatureService {
         return Arrays.hashCode(block.hash().toByteArray());
     }
 
-    /** In no particular order. */
-    List<Asked> requests(String chainId) {
-        Ring ring = chains.get(chainId);
-        return ring == null
-                ? List.of()
-                : IntStream.range(0, KEPT)
-                        .boxed()
-                        .flatMap(slot -> Stream.ofNullable(ring.slots.get(slot)))
-                        .toList();
-    }
-
-    void retain(Set<String> chainIds) {
-        chains.keySet().retainAll(chainIds);
+    String by() {
+        return by;
     }
 
     long nowMs() {

@@ -55,7 +55,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -126,7 +125,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** The results of {@link #fitting} since the last change. Votes wait for this object's lock, so it must be held briefly. */
     private final Map<ValidatorSettings, List<RelayKey>> fitted = new IdentityHashMap<>();
 
-    private Supplier<FromRelay> report;
+    private Function<JournalCursor, FromRelay> report;
     private Runnable keysChanged = () -> {};
     private Consumer<List<RelayChain>> chainsChanged;
     private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
@@ -174,13 +173,13 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /**
      * Begins to ask the members.
      *
-     * @param own what the relay tells them
+     * @param own what the relay tells them, with the next page of its journal
      * @param onKeyChange is called when {@link #publicKey} has another answer; must return at once
      * @param known the defined chains that the relay knows already
      * @param onChainChange is called with all defined chains when they have changed; must return at once
      */
     synchronized void start(
-            Supplier<FromRelay> own,
+            Function<JournalCursor, FromRelay> own,
             Runnable onKeyChange,
             List<RelayChain> known,
             Consumer<List<RelayChain>> onChainChange) {
@@ -295,11 +294,15 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     }
 
     private void ask(Contact contact) {
-        byte[] own = AdminJson.bytes(report.get());
+        FromRelay told = report.apply(contact.journal);
+        byte[] own = AdminJson.compact(told);
         long askedNanos = nanoTime.getAsLong();
 
         contact.channel
                 .status(own, firstOutcome.isDone() && !contact.busy ? ANSWER : SLOW_ANSWER)
+                .whenComplete((reply, failure) -> contact.journal = failure == null && told.journal() != null
+                        ? contact.journal.delivered(told.journal())
+                        : contact.journal.failed())
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
                 .whenComplete((answer, failure) -> DaemonThreads.runHere(
                         () -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos)));
@@ -733,6 +736,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         private boolean overtaken;
         private boolean asksRpc;
         private Future<?> next;
+        private volatile JournalCursor journal = JournalCursor.START;
         /** When it last replied to a signing request. */
         private volatile OptionalLong repliedNanos = OptionalLong.empty();
         /** Whether it has one more question to answer before it counts as unreachable. */

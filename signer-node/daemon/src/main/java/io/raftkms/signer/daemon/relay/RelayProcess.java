@@ -17,6 +17,7 @@ import io.raftkms.consensus.storage.TrustFile;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.admin.report.AuthorityFacts;
@@ -29,6 +30,7 @@ import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.daemon.JavaWatch;
+import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.AdminServer;
 import io.raftkms.signer.daemon.admin.RelayRoutes;
 import io.raftkms.signer.daemon.authority.RelaySuccession;
@@ -36,6 +38,8 @@ import io.raftkms.signer.daemon.metrics.CollectorPauses;
 import io.raftkms.signer.daemon.metrics.LinkMetrics;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricRegistry;
+import io.raftkms.signer.daemon.missed.RequestJournal;
+import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.RelayNodes;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.home.relay.SavedChains;
@@ -92,6 +96,9 @@ public final class RelayProcess implements AutoCloseable {
     /** At a start, the connections to the members have the processors to themselves for at most this long. */
     private static final Duration HEAD_START = Duration.ofMillis(1500);
 
+    /** About the time from the end of a relay until its next process has read the configuration. */
+    private static final Duration LAUNCH = Duration.ofSeconds(2);
+
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
 
@@ -110,6 +117,7 @@ public final class RelayProcess implements AutoCloseable {
     private final KnownMembers members;
     private final TrustExchange trust;
     private final ValidatorLinks links;
+    private final RequestJournal journal;
     private final RelayLinks nodes;
     private final NodeReads reads;
     private final MemberQuestions questions;
@@ -134,12 +142,18 @@ public final class RelayProcess implements AutoCloseable {
      */
     public static RelayProcess start(RelayConfiguration configuration, String version, Clock clock, SecureRandom random)
             throws MemberFaultException, KeyFaultException {
+        long launchedNanos = System.nanoTime() - LAUNCH.toNanos();
         RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
         try {
             relay.admin.choosePort(OptionalInt.empty());
             relay.connect(version, random.nextInt());
             relay.members.awaitFirstOutcome(HEAD_START);
             relay.listen();
+            relay.journal.took("", MissReason.RELAY_SILENT, System.nanoTime() - launchedNanos);
+            if (relay.nodes.plan().nodes().isEmpty() && !OwnProgram.isNative()) {
+                // With nodes, their votes would have to share the processor with this.
+                DaemonThreads.start("warm-up", () -> RelayRehearsal.run(relay.timer, random));
+            }
         } catch (RuntimeException failed) {
             relay.close();
             throw failed;
@@ -200,11 +214,14 @@ public final class RelayProcess implements AutoCloseable {
                 System::nanoTime);
         // One member can tell a relay who the voters are, so the list would add nothing to the certificates.
         trust = new TrustExchange("relay-trust", tls.trust(), members::askForTrust, anyMember -> true);
+        journal = RequestJournal.ofRelay(tls.identity().name(), System::nanoTime);
+        PeriodicCheck.start(timer, RequestJournal.TICK, "the journal of requests", journal::tick);
         links = new ValidatorLinks(
                 List.of(),
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
-                        new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, admin::instance),
+                        journal.around(new RelaySignatureService(
+                                members, timer, System::nanoTime, secondAsks::inc, admin::instance)),
                         watch,
                         List.of(
                                 new DecisionLog(),
@@ -255,7 +272,7 @@ public final class RelayProcess implements AutoCloseable {
             members.linked(networks);
         }));
         members.start(
-                () -> new FromRelay(
+                cursor -> new FromRelay(
                                 version,
                                 LinkFacts.of(handedOver.orElseGet(links::status), clock.instant()),
                                 warnings(members.warningsForMembers()),
@@ -264,7 +281,8 @@ public final class RelayProcess implements AutoCloseable {
                         .with(
                                 AuthorityFacts.of(tls.issuer(), tls.authorities()),
                                 members.unreachableForMembers(),
-                                waiting),
+                                waiting,
+                                journal.page(cursor.from(), cursor.most(), Set.of())),
                 watch::keysChanged,
                 chainsAtStart,
                 chains -> {

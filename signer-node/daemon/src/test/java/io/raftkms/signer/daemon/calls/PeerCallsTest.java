@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
@@ -34,6 +35,7 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -95,8 +97,11 @@ class PeerCallsTest {
                 .isEqualTo("command {\n  \"path\" : \"/v1/pause\",\n  \"body\" : \"e30=\"\n}");
         assertThat(sent(PeerCalls.DEFINE, DEFINE)).isEqualTo("define " + text(CommandCodec.encode(DEFINE)));
         assertThat(sent(PeerCalls.ROTATE, ROTATE)).isEqualTo("rotate " + text(CommandCodec.encode(ROTATE)));
-        assertThat(sent(PeerCalls.OBSERVATIONS, new Observations.Question("c-1", 7)))
-                .isEqualToIgnoringWhitespace("observations {\"chain_id\":\"c-1\",\"from_height\":7}");
+        assertThat(sent(PeerCalls.JOURNAL, new JournalPage(1, 2, 3, Map.of(), List.of(), Set.of("c-1"))))
+                .isEqualToIgnoringWhitespace(
+                        "journal {\"run\":1,\"now_ms\":2,\"next\":3,\"requests\":{},\"delays\":[],\"admitted\":[\"c-1\"]}");
+        assertThat(sent(PeerCalls.OBSERVATIONS, new Observations.Question("c-1", 7, 8L)))
+                .isEqualToIgnoringWhitespace("observations {\"chain_id\":\"c-1\",\"from_height\":7,\"known_ms\":8}");
         assertThat(sent(PeerCalls.PAGES, new PeerCalls.AskedPages("c-1", List.of(new HeightRange(1, 2)), 3, true)))
                 .isEqualToIgnoringWhitespace(
                         "block-pages {\"chain_id\":\"c-1\",\"heights\":[{\"from\":1,\"to\":2}],\"blocks\":3,\"details\":true}");

@@ -185,7 +185,7 @@ class AggregatedCommitsTest {
         for (long height = 500; height <= 500 + Attendance.WINDOW; height++) {
             assertThat(watched.claim()).isPresent();
             Commit commit = new Commit(
-                    height, 0, Requests.BLOCK, NOW, Map.of(watched.address(), Optional.empty()), true, 1, "");
+                    height, 0, Requests.BLOCK, NOW, Map.of(watched.address(), Optional.empty()), true, 1, "", "");
             watched.count(commit, WatchedKey.CommitResult.IN_TIME, Optional.empty());
         }
 

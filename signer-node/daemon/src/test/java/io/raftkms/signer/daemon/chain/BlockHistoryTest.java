@@ -202,6 +202,6 @@ class BlockHistoryTest {
     }
 
     private static Commit withoutVotes(long height) {
-        return new Commit(height, 0, Requests.BLOCK, Requests.TIME, Map.of(), true, 1, "");
+        return new Commit(height, 0, Requests.BLOCK, Requests.TIME, Map.of(), true, 1, "", "");
     }
 }

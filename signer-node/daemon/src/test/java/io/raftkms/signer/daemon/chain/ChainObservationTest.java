@@ -391,7 +391,7 @@ class ChainObservationTest {
 
         List<Long> counts = new ArrayList<>();
         for (long height : List.of(101L, 200L, 201L)) {
-            proposals.add(new Commit(height, 0, ANOTHER_BLOCK, NOW, Map.of(), true, 1, ""));
+            proposals.add(new Commit(height, 0, ANOTHER_BLOCK, NOW, Map.of(), true, 1, "", ""));
             counts.add(proposals.recentlyLostInARow());
         }
 

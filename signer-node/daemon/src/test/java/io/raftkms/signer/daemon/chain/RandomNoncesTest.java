@@ -68,7 +68,8 @@ class RandomNoncesTest {
         ByteString signature =
                 sign(watched.key().publicKey(), vote(height, time).signBytes());
         Precommit precommit = new Precommit(height, 0, BlockId.NIL, Optional.of(time), time, signature, false);
-        return new Commit(height, 0, BlockId.NIL, time, Map.of(watched.address(), Optional.of(precommit)), true, 1, "");
+        return new Commit(
+                height, 0, BlockId.NIL, time, Map.of(watched.address(), Optional.of(precommit)), true, 1, "", "");
     }
 
     private static ByteString sign(ConsensusPublicKey key, ByteString bytes) {

@@ -50,6 +50,7 @@ class RelayCallsTest {
             () -> List.of(ALLOWED, new KeyId("chain-2", ALLOWED.publicKey())),
             chain -> networks.getOrDefault(chain, Network.stock()),
             () -> true,
+            page -> {},
             Clock.fixed(NOW, ZoneOffset.UTC),
             () -> 0);
 
@@ -123,7 +124,7 @@ class RelayCallsTest {
         FromRelay next = new FromRelay("2", List.of(), List.of(), "val-1:26679", 2);
         calls.answer(caller, AdminJson.bytes(new FromRelay("1", List.of(), List.of(), "val-1:26679", 1)));
 
-        assertThat(calls.answer(caller, AdminJson.bytes(next.with(null, null, true)))
+        assertThat(calls.answer(caller, AdminJson.bytes(next.with(null, null, true, null)))
                         .keys())
                 .hasSize(1);
         assertThat(calls.relays()).extracting(RelayReport::version).containsExactly("1");
@@ -142,8 +143,8 @@ class RelayCallsTest {
 
         assertThat(calls.answer(
                                 caller,
-                                AdminJson.bytes(
-                                        new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false)))
+                                AdminJson.bytes(new FromRelay(
+                                        "1", List.of(), List.of(), null, null, null, null, null, false, null)))
                         .keys())
                 .extracting(RelayKey::chainId)
                 .containsExactly("chain-2");
@@ -171,6 +172,6 @@ class RelayCallsTest {
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
                 new RelayCaller(identity, address),
-                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null, false)));
+                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null, false, null)));
     }
 }

@@ -25,6 +25,11 @@ class MissCausesTest {
         "NODE_SYNCING, node, syncing",
         "RELAY_AWAY, relay, relay_silent",
         "NETWORK_SLOW, relay, delayed",
+        "RELAY_FROZEN, relay, relay_silent",
+        "EXTENSION_SLOW, node, asked_late",
+        "KEY_SLOW, cluster, slow_key",
+        "DISK_SLOW, cluster, slow_disk",
+        "MANY_VOTES_LOST, not_included, others_missed",
         "NO_LEADER, cluster, no_leader",
         "MEMBERS_FROZEN, cluster, no_leader",
         "CLUSTER_SLOW, cluster, slow",
@@ -59,7 +64,13 @@ class MissCausesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NODE_FROZEN, node", "NODE_PAUSED_WITH_CLOCK, node", "RELAY_AWAY, relay", "NO_LEADER, cluster"})
+    @CsvSource({
+        "NODE_FROZEN, node",
+        "NODE_PAUSED_WITH_CLOCK, node",
+        "RELAY_AWAY, relay",
+        "RELAY_FROZEN, relay",
+        "NO_LEADER, cluster"
+    })
     void aSingleMissedBlockIsStoredWithWhatWasSeen(Fault fault, String cause) throws InterruptedException {
         MissWorld world = signing();
         world.run(fault, 1600);
@@ -72,7 +83,8 @@ class MissCausesTest {
                     assertThat(miss.cause()).isEqualTo(cause);
                     assertThat(miss.seen().leader()).isEqualTo(fault != Fault.NO_LEADER);
                     Miss.Request request = miss.seen().requests().get(0);
-                    assertThat(request.arrivedMs() + request.tookMs()).isBetween(1100L, 1110L);
+                    assertThat(request.arrivedMs() + request.delayedMs() + request.tookMs())
+                            .isBetween(1100L, 1110L);
                     assertThat(request.delayedMs()).isEqualTo(fault == Fault.RELAY_AWAY ? 1100 : 0);
                 });
     }
@@ -103,8 +115,8 @@ class MissCausesTest {
     @Test
     void aNodeThatCatchesUpIsNotBlamedButOneThatStaysSilentIs() throws InterruptedException {
         MissWorld world = signing();
-        world.run(Fault.NO_LEADER, 5_000);
-        world.run(Fault.NONE, 100);
+        world.run(Fault.NO_LEADER, 9_000);
+        world.run(Fault.NONE, 2_400);
         world.run(Fault.NODE_FROZEN, 30_000);
         world.run(Fault.NONE, 60_000);
 
@@ -129,7 +141,7 @@ class MissCausesTest {
     void membersThatHaveRestartedKnowOnlyWhetherTheNodeWaited(Fault fault, String cause) throws InterruptedException {
         MissWorld world = signing();
         world.run(fault, 20_000);
-        world.restartMember();
+        world.restartMembers();
         world.run(Fault.NONE, 60_000);
 
         assertThat(world.rows()).extracting(Miss::cause).containsExactly(cause);
@@ -147,6 +159,127 @@ class MissCausesTest {
                 .filteredOn(row -> row.kind().equals(Miss.PROPOSAL))
                 .extracting(Miss::from, Miss::cause)
                 .containsExactly(tuple(world.lostProposal, cause));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NETWORK_SLOW, delayed, between relay r and member a",
+        "KEY_SLOW, slow_key, member a",
+        "DISK_SLOW, slow_disk, member b",
+        "REPLICATION_SLOW, slow_replication, member a"
+    })
+    void aSlightAndSteadyDelayNamesItsPartEvenIfNoVoteWasEverIncluded(Fault fault, String reason, String part)
+            throws InterruptedException {
+        for (MissWorld world : List.of(signing(), new MissWorld())) {
+            world.allowedMs = 200;
+            world.slowMs = 260;
+            world.run(fault, 90_000);
+            assertThat(world.rows())
+                    .extracting(Miss::reasons, Miss::part)
+                    .containsExactly(tuple(List.of(reason), part));
+        }
+    }
+
+    @Test
+    void aDistanceThatSomeVotesSurviveDoesNotBecomeNormal() throws InterruptedException {
+        MissWorld world = signing();
+        world.distanceMs = 500;
+        world.run(Fault.NONE, 100_100);
+        world.allowedMs = 400;
+        world.run(Fault.NONE, 20_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("relay");
+    }
+
+    @Test
+    void aSlowNodeIsTheCauseAlthoughItsSignerIsFarAway() throws InterruptedException {
+        MissWorld world = signing();
+        world.distanceMs = 300;
+        world.run(Fault.NONE, 30_000);
+        world.run(Fault.EXTENSION_SLOW, 10_000);
+        world.run(Fault.NONE, 60_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("node");
+    }
+
+    @Test
+    void anOrdinaryWaitIsNotBlamedForABlockThatManyHaveMissed() throws InterruptedException {
+        MissWorld world = signing();
+        world.distanceMs = 300;
+        world.run(Fault.NONE, 30_000);
+        world.run(Fault.MANY_VOTES_LOST, 1_000);
+        world.run(Fault.NONE, 10_000);
+        assertThat(world.rows()).flatExtracting(Miss::reasons).containsExactly("others_missed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE_FROZEN, node", "EXTENSION_SLOW, node", "NO_LEADER, cluster"})
+    void aLongOutageKeepsItsCauseUnderANewLeader(Fault fault, String cause) throws InterruptedException {
+        MissWorld world = signing();
+        world.slowMs = 650;
+        world.allowedMs = 500;
+        world.run(fault, 600_000);
+        world.changeLeader();
+        world.run(fault, 60_000);
+        world.run(Fault.NONE, 330_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly(cause);
+    }
+
+    @Test
+    void aNodeThatHangsWhileItsRelayRestartsIsTheCause() throws InterruptedException {
+        MissWorld world = signing();
+        world.run(Fault.NODE_FROZEN, 4_000);
+        world.run(Fault.NODE_FROZEN_AND_RELAY_AWAY, 5_000);
+        world.run(Fault.NODE_FROZEN, 8_000);
+        world.run(Fault.NONE, 60_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RELAY, NODE_FROZEN, node",
+        "RELAY, NETWORK_SLOW, relay",
+        "RELAY, KEY_SLOW, cluster",
+        "DIRECT, NODE_FROZEN, node",
+        "DIRECT, KEY_SLOW, cluster"
+    })
+    void theEvidenceSurvivesARestartOfTheLeader(MissWorld.Way way, Fault fault, String cause)
+            throws InterruptedException {
+        MissWorld world = signing(way);
+        world.run(fault, 25_000);
+        world.restartLeader();
+        world.run(fault, 5_000);
+        world.run(Fault.NONE, 90_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DIRECT, NETWORK_SLOW",
+        "DIRECT, EXTENSION_SLOW",
+        "DIRECT, RELAY_AWAY",
+        "OLDER_RELAY, NETWORK_SLOW",
+        "OLDER_RELAY, EXTENSION_SLOW"
+    })
+    void withoutAMeasurementBothCausesAreNamed(MissWorld.Way way, Fault fault) throws InterruptedException {
+        MissWorld world = signing(way);
+        world.run(fault, 9_000);
+        world.run(Fault.NONE, 60_000);
+        assertThat(world.rows())
+                .extracting(Miss::cause, Miss::reasons)
+                .containsExactly(tuple("unknown", List.of("node_or_network")));
+    }
+
+    @Test
+    void aProposerThatLeavesTheVoteOutAgainIsNamed() throws InterruptedException {
+        MissWorld world = signing();
+        for (int turn = 0; turn < 2; turn++) {
+            world.run(Fault.VOTES_LOST, 1_000);
+            world.run(Fault.NONE, 9_000);
+        }
+        assertThat(world.rows())
+                .extracting(Miss::reasons, Miss::part)
+                .containsExactly(
+                        tuple(List.of("signed_in_time"), "next proposer P2"),
+                        tuple(List.of("left_out"), "next proposer P2"));
     }
 
     @Test
@@ -205,7 +338,12 @@ class MissCausesTest {
     }
 
     private static MissWorld signing() throws InterruptedException {
+        return signing(MissWorld.Way.RELAY);
+    }
+
+    private static MissWorld signing(MissWorld.Way way) throws InterruptedException {
         MissWorld world = new MissWorld();
+        world.way = way;
         world.run(Fault.NONE, 40_500);
         assertThat(world.rows()).isEmpty();
         return world;

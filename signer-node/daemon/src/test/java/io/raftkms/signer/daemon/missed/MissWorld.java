@@ -12,7 +12,9 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.ObservedState;
 import io.raftkms.signer.admin.report.LinkFacts;
@@ -37,16 +39,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A chain with one-second blocks, a node, a stopped spare node, their relays, and a member with the real journal, observer and recorder. The chain, the
- * node and the member have clocks that are hours apart. As in CometBFT, the node waits for each signature, and afterwards asks
- * for the votes that it has fallen behind on.
+ * A chain with one-second blocks, a node, a stopped spare node, their relays, and two members with the real journals, observers and
+ * recorder. The chain, the node, the relay and the members have clocks that are hours apart. As in CometBFT, the node waits for each
+ * signature, and afterwards asks for the votes that it has fallen behind on.
  */
-final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
+final class MissWorld implements ChainRecorder.Surroundings {
     static final String CHAIN = Requests.CHAIN;
 
     private static final long TICK = 10;
     private static final long CHAIN_CLOCK = 1_800_000_000_000L;
-    private static final KeyId KEY = new KeyId(CHAIN, new RecordedKey(1).publicKey());
+    static final KeyId KEY = new KeyId(CHAIN, new RecordedKey(1).publicKey());
+
+    static final SignatureService NEVER_ANSWERS = new SignatureService() {
+        @Override
+        public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+            return Optional.of(KEY.publicKey());
+        }
+
+        @Override
+        public CompletableFuture<SignatureResult> sign(
+                String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
+            return new CompletableFuture<>();
+        }
+    };
+
+    enum Way {
+        RELAY,
+        OLDER_RELAY,
+        DIRECT
+    }
 
     enum Fault {
         NONE,
@@ -55,19 +76,34 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
         NODE_DOWN,
         NODE_SYNCING,
         NODE_UNREACHABLE,
+        NODE_FROZEN_AND_RELAY_AWAY,
+        EXTENSION_SLOW,
         RELAY_AWAY,
+        RELAY_FROZEN,
         NETWORK_SLOW,
+        KEY_SLOW,
+        DISK_SLOW,
+        REPLICATION_SLOW,
         NO_LEADER,
         MEMBERS_FROZEN,
         CLUSTER_SLOW,
         PAUSED,
-        VOTES_LOST
+        VOTES_LOST,
+        MANY_VOTES_LOST
     }
 
     final List<BlockPage> stored = new ArrayList<>();
     final Set<Long> missed = new TreeSet<>();
     /** Whether RPC comes from another validator's node, so that it works during every fault. */
     boolean independentRpc;
+
+    Way way = Way.RELAY;
+    /** What a slow part adds to each vote. */
+    long slowMs = 1200;
+    /** What the network adds at all times. */
+    long distanceMs;
+    /** How long the proposer waits for a vote. */
+    long allowedMs = 900;
 
     boolean timestamps = true;
     long earliest = 1;
@@ -76,8 +112,15 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
 
     private long now = 100_000;
     private long nodeClock = CHAIN_CLOCK + 7_200_000;
-    private RequestJournal journal;
-    private MemberObserver observer;
+    private final RequestJournal relayJournal =
+            RequestJournal.ofRelay("r", () -> TimeUnit.MILLISECONDS.toNanos(now - 9_000_000));
+    private Member leader;
+    private Member follower;
+    private long relayFrom;
+    private long connection = 1;
+    private CompletableFuture<SignatureResult> atRelay;
+    private CompletableFuture<SignatureResult> proposalAtRelay;
+    private final Set<Long> missedByMany = new HashSet<>();
     private ChainRecorder recorder;
     private final Set<Long> voted = new HashSet<>();
     private long nodeHeight = 100;
@@ -91,20 +134,45 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
     private long arrivedAt;
     private CompletableFuture<SignatureResult> open;
 
-    MissWorld() {
-        restartMember();
+    private final class Member {
+        final String name;
+        final RequestJournal journal;
+        final MemberObserver observer;
+        long copiedUpTo;
+
+        Member(String name) {
+            this.name = name;
+            journal = RequestJournal.ofMember(name, () -> TimeUnit.MILLISECONDS.toNanos(now));
+            observer = new MemberObserver(journal);
+        }
+
+        void copyTo(Member other) {
+            JournalPage page = observer.ownPage(copiedUpTo);
+            other.observer.receive(page);
+            copiedUpTo = page.next();
+        }
     }
 
-    void restartMember() {
-        journal = new RequestJournal(this, () -> TimeUnit.MILLISECONDS.toNanos(now));
-        observer = new MemberObserver(journal);
+    MissWorld() {
+        restartMembers();
+    }
+
+    void restartMembers() {
+        leader = new Member("a");
+        follower = new Member("b");
+        changeLeader();
+    }
+
+    /** The restarted member leads again. */
+    void restartLeader() {
+        leader = new Member(leader.name);
         changeLeader();
     }
 
     /** A new leader's commit watch begins at the newest block. */
     void changeLeader() {
         recorder = new ChainRecorder(CHAIN, this, () -> now);
-        readHeight = Math.max(readHeight, height() - 1);
+        readHeight = Math.max(readHeight, (independentRpc ? height() : Math.min(height(), nodeHeight)) - 1);
     }
 
     long height() {
@@ -121,6 +189,12 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
 
     void run(Fault fault, long millis) throws InterruptedException {
         for (long end = now + millis; now < end; now += TICK) {
+            if (fault != Fault.RELAY_FROZEN) {
+                relayJournal.tick();
+            }
+            if (fault == Fault.MANY_VOTES_LOST && now % 1000 == 0) {
+                missedByMany.add(height());
+            }
             node(fault);
             if (now % 1000 == 990 && !voted.contains(height())) {
                 missed.add(height());
@@ -133,13 +207,9 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
 
     private void node(Fault fault) {
         switch (fault) {
-            case NODE_FROZEN -> {
-                // After the freeze, the node repeats a request whose answer it has not read.
-                if (open != null) {
-                    open.complete(answer(fault));
-                    open = null;
-                }
-            }
+            // After the freeze, the node repeats a request whose answer it has not read.
+            case NODE_FROZEN, NODE_FROZEN_AND_RELAY_AWAY -> finish(fault);
+            case RELAY_FROZEN -> {}
             case NODE_PAUSED_WITH_CLOCK -> nodeClock -= TICK;
             case NODE_DOWN, NODE_SYNCING, NODE_UNREACHABLE -> nodeHeight = height() + 1;
             default -> vote(fault);
@@ -151,49 +221,77 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
             askedAt = now;
             stamp = now + nodeClock;
         }
+        // A vote has its timestamp before the application extends it.
+        long sentAt = askedAt + (fault == Fault.EXTENSION_SLOW ? slowMs : 0);
+        if (askedAt == 0 || now < sentAt) {
+            return;
+        }
+        if (atRelay == null) {
+            proposalAtRelay = nodeHeight == lostProposal
+                    ? ask(relayJournal, "tcp://node", proposal())
+                    : new CompletableFuture<>();
+            atRelay = ask(relayJournal, "tcp://node", precommit());
+        }
+        if (now - sentAt == 5000 && way != Way.RELAY) {
+            connection++;
+        }
         boolean reaches = fault != Fault.RELAY_AWAY
                 && fault != Fault.MEMBERS_FROZEN
-                && (fault != Fault.NETWORK_SLOW || now - askedAt >= 1200);
-        if (askedAt != 0 && open == null && reaches) {
-            Instant time = timestamps ? Instant.ofEpochMilli(stamp) : GoTime.ZERO;
+                && now - sentAt >= distanceMs + (fault == Fault.NETWORK_SLOW ? slowMs : 0);
+        if (open == null && reaches) {
+            String link = way == Way.DIRECT ? "tcp://node" : "relay:r";
             if (nodeHeight == lostProposal) {
-                journal.sign(
-                                "relay:r",
-                                1,
-                                KEY.publicKey(),
-                                Requests.request(new Proposal(nodeHeight, 0, -1, Requests.BLOCK, time)),
-                                0)
-                        .complete(answer(fault));
+                ask(leader.journal, link, proposal()).complete(answer(fault));
             }
-            open = journal.sign(
-                    "relay:r",
-                    1,
-                    KEY.publicKey(),
-                    Requests.request(new Vote(
-                            2,
-                            nodeHeight,
-                            round(nodeHeight),
-                            BlockId.NIL,
-                            time,
-                            ByteString.EMPTY,
-                            true,
-                            Optional.empty())),
-                    0);
+            proposalAtRelay.complete(answer(fault));
+            open = ask(leader.journal, link, precommit());
             arrivedAt = now;
         }
-        if (open != null
-                && fault != Fault.NO_LEADER
-                && now - arrivedAt >= (fault == Fault.CLUSTER_SLOW ? 1200 : TICK)) {
-            open.complete(answer(fault));
-            if (fault != Fault.PAUSED && fault != Fault.VOTES_LOST && now < nodeHeight * 1000 + 900) {
+        boolean slow = Set.of(Fault.CLUSTER_SLOW, Fault.KEY_SLOW, Fault.DISK_SLOW, Fault.REPLICATION_SLOW)
+                .contains(fault);
+        if (open != null && fault != Fault.NO_LEADER && now - arrivedAt >= (slow ? slowMs : TICK)) {
+            finish(fault);
+            boolean lost = Set.of(Fault.PAUSED, Fault.VOTES_LOST, Fault.MANY_VOTES_LOST)
+                    .contains(fault);
+            if (!lost && now < nodeHeight * 1000 + allowedMs) {
                 voted.add(nodeHeight);
             }
-            open = null;
             askedAt = 0;
             signedAt = now;
             readyAt = now + 300;
             nodeHeight++;
         }
+    }
+
+    private void finish(Fault fault) {
+        if (open == null) {
+            return;
+        }
+        long nanos = TimeUnit.MILLISECONDS.toNanos(now - arrivedAt);
+        switch (fault) {
+            case KEY_SLOW -> leader.journal.took(CHAIN, MissReason.SLOW_KEY, nanos);
+            case REPLICATION_SLOW, DISK_SLOW -> leader.journal.took(CHAIN, MissReason.SLOW_REPLICATION, nanos);
+            default -> {}
+        }
+        follower.journal.took("", MissReason.SLOW_DISK, fault == Fault.DISK_SLOW ? nanos : 0);
+        open.complete(answer(fault));
+        atRelay.complete(answer(fault));
+        open = null;
+        atRelay = null;
+    }
+
+    private CompletableFuture<SignatureResult> ask(RequestJournal journal, String link, PrivvalRequest request) {
+        return journal.around(NEVER_ANSWERS).sign(link, connection, KEY.publicKey(), request, 0);
+    }
+
+    private PrivvalRequest proposal() {
+        return Requests.request(new Proposal(nodeHeight, 0, -1, Requests.BLOCK, Instant.ofEpochMilli(stamp)));
+    }
+
+    private PrivvalRequest precommit() {
+        Instant time = timestamps ? Instant.ofEpochMilli(stamp) : GoTime.ZERO;
+        return Requests.request(new Vote(
+                2, nodeHeight, round(nodeHeight), BlockId.NIL, time, ByteString.EMPTY, true, Optional.empty()));
     }
 
     private static SignatureResult answer(Fault fault) {
@@ -203,17 +301,34 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
     }
 
     private void member(Fault fault) throws InterruptedException {
-        if (now % 1000 == 300 && fault != Fault.RELAY_AWAY) {
+        leader.journal.tick();
+        if (now % 1000 == 300
+                && !Set.of(Fault.RELAY_AWAY, Fault.RELAY_FROZEN, Fault.NODE_FROZEN_AND_RELAY_AWAY)
+                        .contains(fault)) {
             heard = now;
+            JournalPage page = relayJournal
+                    .page(relayFrom, JournalPage.MOST_ENTRIES, Set.of())
+                    .ofRelay("r", Set.of(CHAIN));
+            relayFrom = page.next();
+            if (way == Way.RELAY) {
+                leader.observer.receive(page);
+                follower.observer.receive(page);
+            }
         }
         if (now % 500 == 0) {
-            observer.sample(
-                    fault == Fault.NO_LEADER ? ObservedState.LEADERLESS : ObservedState.LEADING,
+            RelayReport relay = relay("r", fault, now - heard, Math.max(0, heard - signedAt));
+            List<RelayReport> relays =
+                    way == Way.DIRECT ? List.of() : List.of(relay, relay("spare", Fault.NODE_DOWN, 0, null));
+            boolean led = fault != Fault.NO_LEADER;
+            leader.observer.sample(
+                    led ? ObservedState.LEADING : ObservedState.LEADERLESS,
                     Set.of(CHAIN),
-                    List.of(),
-                    List.of(
-                            relay("r", fault, now - heard, Math.max(0, heard - signedAt)),
-                            relay("spare", Fault.NODE_DOWN, 0, null)));
+                    way == Way.DIRECT ? relay.links() : List.of(),
+                    relays);
+            follower.observer.sample(
+                    led ? ObservedState.FOLLOWING : ObservedState.LEADERLESS, Set.of(CHAIN), List.of(), relays);
+            leader.copyTo(follower);
+            follower.copyTo(leader);
         }
         if (now % 1000 == 600 && fault != Fault.NO_LEADER) {
             List<ReadBlock> read = new ArrayList<>();
@@ -263,7 +378,10 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
                 BlockId.NIL,
                 present ? BlockMark.SIGNED : BlockMark.MISSED,
                 Optional.of(KEY).filter(key -> !present),
-                CHAIN_CLOCK + height * 1000);
+                CHAIN_CLOCK + height * 1000,
+                100,
+                missedByMany.contains(height) ? 30 : 3,
+                "P" + height % 10);
     }
 
     @Override
@@ -296,22 +414,13 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
 
     @Override
     public List<Observations> observe(long fromHeight) {
-        return List.of(observer.answer(new Observations.Question(CHAIN, fromHeight)));
+        return List.of(
+                leader.observer.answer(new Observations.Question(CHAIN, fromHeight, 0L)),
+                follower.observer.answer(leader.observer.question(CHAIN, fromHeight)));
     }
 
     @Override
     public void store(BlockPage page) {
         stored.add(page);
-    }
-
-    @Override
-    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return Optional.of(KEY.publicKey());
-    }
-
-    @Override
-    public CompletableFuture<SignatureResult> sign(
-            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
-        return new CompletableFuture<>();
     }
 }

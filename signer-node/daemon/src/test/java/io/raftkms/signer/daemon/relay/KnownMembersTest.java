@@ -578,7 +578,7 @@ class KnownMembersTest {
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
         members.start(
-                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false),
+                from -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false, null),
                 () -> {},
                 List.of(),
                 learnt::add);

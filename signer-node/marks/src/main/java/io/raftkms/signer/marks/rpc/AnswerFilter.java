@@ -51,7 +51,7 @@ final class AnswerFilter {
                     "node_info network sync_info latest_block_height latest_block_time earliest_block_height",
                     "catching_up validator_info address",
                     "signed_header header chain_id time validators_hash canonical commit height round block_id hash",
-                    "parts total signatures precommits block_id_flag validator_address timestamp signature",
+                    "proposer_address parts total signatures precommits block_id_flag validator_address timestamp signature",
                     "block_height validators voting_power",
                     "round_state height/round/step proposer " + VOTE_SET)
             .split(" "));

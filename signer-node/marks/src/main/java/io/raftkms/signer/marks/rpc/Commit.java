@@ -18,6 +18,7 @@ import java.util.Set;
  *     exists, precommits may still be added
  * @param validatorCount size of the validator set at this height, including the absent validators
  * @param validatorsHash the header's hash of that set, which changes with every member and voting power
+ * @param proposer its address; empty if the answer has none, as through an older relay
  */
 public record Commit(
         long height,
@@ -27,7 +28,8 @@ public record Commit(
         Map<String, Optional<Precommit>> precommits,
         boolean isFinal,
         int validatorCount,
-        String validatorsHash) {
+        String validatorsHash,
+        String proposer) {
     public Commit {
         precommits = Map.copyOf(precommits);
     }

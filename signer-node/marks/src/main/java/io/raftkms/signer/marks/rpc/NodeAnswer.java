@@ -169,6 +169,7 @@ record NodeAnswer(JsonNode result) {
                         Precommit.parse(height, time, commit, block, one, seconds));
             }
         }
+        String proposer = header.path("proposer_address").asText();
         return new Commit(
                 height,
                 commit.path("round").asInt(),
@@ -177,7 +178,8 @@ record NodeAnswer(JsonNode result) {
                 precommits,
                 isFinal,
                 commit.path("signatures").size(),
-                shortened(header.path("validators_hash").asText()));
+                shortened(header.path("validators_hash").asText()),
+                proposer.matches("\\w{1,64}") ? proposer : "");
     }
 
     /**

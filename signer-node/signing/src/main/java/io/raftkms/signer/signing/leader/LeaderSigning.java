@@ -165,7 +165,11 @@ public final class LeaderSigning {
         }
         SigningRequest signing = (SigningRequest) request;
         CompletableFuture<SignatureResult> decided = release.hasKey(signing.key())
-                ? turns.inTurn(signing, remaining, left -> decideAndSign(signing, left))
+                ? turns.inTurn(signing, remaining, left -> {
+                    times.waitedForTurn(
+                            signing.key().chainId(), remaining.minus(left).toNanos());
+                    return decideAndSign(signing, left);
+                })
                 : noUsableKey(signing);
         CompletableFuture<SignatureResult> result = signing.secondExtension().isEmpty()
                 ? decided
@@ -270,7 +274,11 @@ public final class LeaderSigning {
                 unlogged.contradicted(request.key(), request.validator(), request.reservation(), member.ledger());
             }
         });
-        return release.resultOf(request, decision, remaining);
+        long askedNanos = nanoTime.getAsLong();
+        CompletableFuture<SignatureResult> result = release.resultOf(request, decision, remaining);
+        CompletableFuture<Void> unused =
+                result.thenRun(() -> times.waitedForKey(request.key().chainId(), nanoTime.getAsLong() - askedNanos));
+        return result;
     }
 
     /**
@@ -292,6 +300,7 @@ public final class LeaderSigning {
             release.askAhead(request, ledger);
         }
         return appended.thenCompose(outcome -> {
+            times.waitedForCommit(request.key().chainId(), nanoTime.getAsLong() - startNanos);
             if (outcome instanceof Submission.NoOutcome unknown) {
                 return notCommitted(unknown.reason());
             }
