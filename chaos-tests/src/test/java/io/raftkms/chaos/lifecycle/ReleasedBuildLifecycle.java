@@ -37,6 +37,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ReleasedBuildLifecycle {
     static final String RELEASED = "RAFTKMS_RELEASED";
+    /** Above the heights of the first load, and no more than a chain may jump. */
+    private static final long LATER_HEIGHT = 10_001;
 
     @RegisterExtension
     final TestValidator validator = new TestValidator("released");
@@ -45,8 +47,7 @@ class ReleasedBuildLifecycle {
     private final Program today = validator.program();
 
     @Test
-    void upgradesUnderLoadMemberByMemberAndGoesBack() throws Exception {
-
+    void upgradesUnderLoadGoesBackAndReplacesAMemberByInvitation() throws Exception {
         ProcessCluster cluster = validator.cluster(released);
         cluster.start();
         cluster.enrolNewChain();
@@ -58,6 +59,14 @@ class ReleasedBuildLifecycle {
             load.close();
             cluster.awaitEqualLedgers(LIMIT);
             assertThat(validator.judge(load.observations()).violations()).isEmpty();
+        }
+        try (Load load = Load.steady(validator, LATER_HEIGHT, false)) {
+            Invited newcomer = invite(cluster);
+            cluster.transferTo(cluster.member("c"));
+
+            cluster.member("a").command(newcomer.replacing("c"));
+
+            signWithoutC(cluster, newcomer.member(), load);
         }
     }
 
@@ -90,22 +99,6 @@ class ReleasedBuildLifecycle {
                                 ObservationFiles.read(List.of(load.observations()))))
                         .isEmpty();
             }
-        }
-    }
-
-    @Test
-    void replacesAMemberByInvitationAfterAnUpgrade() throws Exception {
-        ProcessCluster cluster = validator.cluster(released);
-        cluster.start();
-        cluster.enrolNewChain();
-        try (Load load = Load.steady(validator, 1, false)) {
-            become(today, cluster, load);
-            Invited newcomer = invite(cluster);
-            cluster.transferTo(cluster.member("c"));
-
-            cluster.member("a").command(newcomer.replacing("c"));
-
-            signWithoutC(cluster, newcomer.member(), load);
         }
     }
 
