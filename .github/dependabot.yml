@@ -4,13 +4,13 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # A run of CI takes half an hour, so small updates share a pull request.
+    # A run of CI takes about 35 minutes on two cores, so small updates share a pull request.
     groups:
       patches:
         update-types: [patch]
 
   - package-ecosystem: github-actions
-    directories: [/, /.github/actions/java]
+    directories: [/, /.github/actions/*]
     schedule:
       interval: monthly
 

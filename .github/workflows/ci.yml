@@ -21,7 +21,11 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # .ci/lint compares the sources with an earlier commit.
+          fetch-depth: 0
       - uses: ./.github/actions/java
       # .ci/run needs root: it installs packages, and makes namespaces and containers.
       - name: .ci/run
-        run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME" RUSTUP_HOME="$HOME/.rustup" .ci/run
+        run: sudo -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" RAFTKMS_NO_SKIP=yes .ci/run
+      - uses: ./.github/actions/diagnostics
+        if: failure()

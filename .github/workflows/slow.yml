@@ -1,9 +1,10 @@
-name: Slow tests
+name: Release check
 
 on:
-  schedule:
-    - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      parts:
+        description: Parts of .ci/shards, separated by spaces. Leave it empty to run all that are due.
 
 permissions:
   contents: read
@@ -12,28 +13,9 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
 
 jobs:
-  list:
+  check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      shards: ${{ steps.list.outputs.shards }}
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - id: list
-        run: echo "shards=$(.ci/slow --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
-
-  shard:
-    name: ${{ matrix.shard }}
-    needs: list
-    runs-on: ubuntu-24.04
-    # .ci/slow stops a shard after an hour, and guides, hosts and native after three. The rest is for the other steps.
-    timeout-minutes: ${{ (matrix.shard == 'guides' || matrix.shard == 'hosts' || matrix.shard == 'native') && 190 || 70 }}
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: ${{ fromJSON(needs.list.outputs.shards) }}
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
         with:
@@ -41,8 +23,14 @@ jobs:
           # Some suites use earlier releases.
           fetch-depth: 0
       - uses: ./.github/actions/java
+      # Sets GRAALVM_HOME, for the native program and the trial on JDK 25.
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: "25"
+          set-java-home: "false"
       - name: Install Kubernetes and the operators' schemas
-        if: matrix.shard == 'kubernetes'
+        if: inputs.parts == '' || contains(inputs.parts, 'kubernetes')
         run: |
           "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/kubernetes" --override-channels -c conda-forge \
             etcd coredns kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4
@@ -50,22 +38,18 @@ jobs:
           curl -fsSL --fail-early --create-dirs --output-dir "$RUNNER_TEMP/schemas" --remote-name-all \
             https://raw.githubusercontent.com/strangelove-ventures/cosmos-operator/HEAD/config/crd/bases/cosmos.strange.love_cosmosfullnodes.yaml \
             https://raw.githubusercontent.com/voluzi/cosmopilot/HEAD/helm/cosmopilot/crds/cosmopilot.voluzi.com_chainnodes.yaml
-      # Shards need root: they install packages, and make namespaces and containers.
+      # Parts need root: they install packages, and make namespaces and containers.
       - name: .ci/slow
+        timeout-minutes: 345
         env:
-          SHARD: ${{ matrix.shard }}
+          PARTS: ${{ inputs.parts }}
         run: |
-          sudo -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" JAVA_HOME_25="$GRAALVM_HOME" \
+          read -ra parts <<<"$PARTS"
+          sudo -H env PATH="$JAVA_HOME/bin:$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" JAVA_HOME_25="$GRAALVM_HOME" \
             RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
-            RAFTKMS_OPERATOR_CRDS="$RUNNER_TEMP/schemas" .ci/slow "$SHARD"
-      - name: Pack the logs and findings
-        if: failure()
-        run: |
-          sudo tar --ignore-failed-read --exclude=target/release -czf "$RUNNER_TEMP/findings.tar.gz" target \
-            chaos-tests/target/{lifecycle,chaos,chaos-bundles} consensus/target/mutation \
-            signer-node/program/target/fuzz-*.log signer-node/program/src/test/resources/io/raftkms/signer/fuzz
-      - uses: actions/upload-artifact@v7
-        if: failure()
-        with:
-          name: findings-${{ matrix.shard }}
-          path: ${{ runner.temp }}/findings.tar.gz
+            RAFTKMS_OPERATOR_CRDS="$RUNNER_TEMP/schemas" .ci/slow "${parts[@]}"
+      - name: Show the table
+        if: always()
+        run: sudo .ci/slow --table | tee -a "$GITHUB_STEP_SUMMARY"
+      - uses: ./.github/actions/diagnostics
+        if: always()

@@ -1,15 +1,21 @@
 name: Java
-description: Installs JDK 17 for the build, and GraalVM for the native program.
+description: Installs JDK 17, and caches Maven's downloads and the validator nodes.
 runs:
   using: composite
   steps:
-    # This step sets GRAALVM_HOME, and leaves JAVA_HOME to the next step.
-    - uses: graalvm/setup-graalvm@v1
-      with:
-        distribution: graalvm-community
-        java-version: "25"
-        set-java-home: "false"
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: "17"
+        cache: maven
+    - uses: actions/cache@v4
+      with:
+        path: ~/nodes
+        key: nodes-${{ github.job }}-${{ hashFiles('.ci/nodes', 'chaos-tests/**/NodeRelease.java', 'chaos-tests/*/go.sum', 'chaos-tests/*/*.go') }}
+    - name: Share the caches with root, who runs the checks
+      shell: bash
+      run: |
+        mkdir -p ~/.m2/repository ~/nodes
+        sudo mkdir -p /root/.m2 /root/.cache/raftkms
+        sudo ln -sT ~/.m2/repository /root/.m2/repository
+        sudo ln -sT ~/nodes /root/.cache/raftkms/nodes
