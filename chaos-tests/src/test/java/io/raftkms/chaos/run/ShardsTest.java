@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Every test that {@code mvn verify} leaves out must be in a shard of {@code .ci/shards}. */
+/** Every test that {@code mvn verify} leaves out must be in {@code .ci/run} or in a part of {@code .ci/shards}. */
 @EnabledOnOs(OS.LINUX)
 class ShardsTest {
     private static final Path ROOT = Path.of("..");
@@ -35,7 +35,7 @@ class ShardsTest {
     private static final Pattern RUN_BY_MAVEN = Pattern.compile(".*Test\\.java|\\.\\./chaos-tests/.*IT\\.java");
 
     private static String commands;
-    /** The words of the shards' commands, and of the scripts that those commands call. */
+    /** The words of the parts' commands, of the scripts that those commands call, and of {@code .ci/run}. */
     private static Set<String> scheduled;
 
     private static Map<Path, String> testClasses;
@@ -48,6 +48,7 @@ class ShardsTest {
         commands = new String(dryRun.getInputStream().readAllBytes(), UTF_8);
         assertThat(dryRun.waitFor()).as(commands).isZero();
         scheduled = new HashSet<>(words(commands));
+        scheduled.addAll(words(Files.readString(ROOT.resolve(".ci/run"))));
         for (String word : words(commands)) {
             if (SCRIPT.matcher(word).matches() && Files.exists(ROOT.resolve(word))) {
                 scheduled.addAll(words(Files.readString(ROOT.resolve(word))));
@@ -67,15 +68,17 @@ class ShardsTest {
     }
 
     @Test
-    void everySuiteIsInAShard() throws IOException {
+    void everySuiteIsRun() throws IOException {
         assertScheduled(Stream.of(list(ROOT.resolve("chaos-tests/suites")), list(ROOT.resolve("consensus")))
                 .flatMap(List::stream)
                 .filter(file -> Files.isRegularFile(file) && !name(file).contains("."))
+                // This one only reports on the tests that .ci/run runs.
+                .filter(file -> !name(file).equals("coverage"))
                 .map(file -> ROOT.relativize(file).toString()));
     }
 
     @Test
-    void everyTestClassThatABuildLeavesOutIsInAShard() {
+    void everyTestClassThatABuildLeavesOutIsRun() {
         assertScheduled(testClasses.keySet().stream()
                 .filter(file -> !RUN_BY_MAVEN.matcher(file.toString()).matches()
                         || CONDITIONAL.matcher(testClasses.get(file)).find())
@@ -83,9 +86,9 @@ class ShardsTest {
     }
 
     @Test
-    void everyTagThatABuildLeavesOutIsInAShard() throws IOException {
+    void everyTagThatCiLeavesOutIsRun() throws IOException {
         Matcher excluded =
-                Pattern.compile("<raftkms.excluded.groups>(.+)</").matcher(Files.readString(ROOT.resolve("pom.xml")));
+                Pattern.compile("-Draftkms.excluded.groups=(\\S+)").matcher(Files.readString(ROOT.resolve(".ci/run")));
 
         assertThat(excluded.find()).isTrue();
         assertThat(words(excluded.group(1)))
@@ -93,11 +96,28 @@ class ShardsTest {
     }
 
     @Test
-    void everyDeviceTrialAndFaultScriptIsInAShard() throws IOException {
+    void everyDeviceTrialAndFaultScriptIsRun() throws IOException {
         assertThat(list(ROOT.resolve("chaos-tests/suites/trials")))
                 .allSatisfy(trial -> assertThat(commands).contains("/keys --" + name(trial) + "\n"));
         assertThat(list(ROOT.resolve("chaos-tests/schedules")))
                 .allSatisfy(script -> assertThat(commands).contains("/storm --script " + name(script) + "\n"));
+    }
+
+    @Test
+    void everyGuideIsRun() throws IOException {
+        String upgrade = Files.readString(ROOT.resolve("chaos-tests/suites/upgrade"));
+
+        assertThat(wordsAfter("RAFTKMS_GUIDES_ONLY=", commands + upgrade))
+                .containsAll(list(ROOT.resolve("chaos-tests/suites/guide-steps/scenarios")).stream()
+                        .map(ShardsTest::name)
+                        .toList());
+    }
+
+    @Test
+    void everyStoredFormatIsUpgraded() throws IOException {
+        assertThat(wordsAfter("set -- ", Files.readString(ROOT.resolve("chaos-tests/suites/upgrade"))))
+                .isNotEmpty()
+                .isSubsetOf(wordsAfter("/upgrade ", commands));
     }
 
     @Test
@@ -113,6 +133,14 @@ class ShardsTest {
                 .filteredOn(name -> !scheduled.contains(name))
                 .as("tests that nothing runs: add them to .ci/shards, or delete them")
                 .isEmpty();
+    }
+
+    private static List<String> wordsAfter(String start, String script) {
+        return Pattern.compile(Pattern.quote(start) + "([\\w -]+)")
+                .matcher(script)
+                .results()
+                .flatMap(match -> words(match.group(1)).stream())
+                .toList();
     }
 
     /** Leaves out comment lines, because a mention there runs nothing. */
