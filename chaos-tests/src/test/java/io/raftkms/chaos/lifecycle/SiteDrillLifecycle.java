@@ -100,7 +100,7 @@ class SiteDrillLifecycle {
 
         Program.Outcome drill = validator.program().run(LIMIT, drill(cluster.member("b"), "fra", 20));
 
-        assertThat(drill.errors()).contains("RK-2782", "1 of 3 voters would remain");
+        assertThat(drill.errors()).contains("RK-2782", "a majority is 2 of 3 voters");
         assertThat(drill.exitCode()).isEqualTo(REFUSED);
         assertThat(Files.readString(moved.log())).doesNotContain("goes silent");
     }

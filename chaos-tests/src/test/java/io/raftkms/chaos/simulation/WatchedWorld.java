@@ -96,7 +96,9 @@ final class WatchedWorld {
                 List.of(),
                 List.of(DefinedChain.of(definition, List.of(), null)),
                 List.of(),
-                List.of());
+                List.of(),
+                null,
+                null);
         MemberFacts facts = new MemberFacts(
                 "1",
                 relayed ? List.of() : links,

@@ -84,9 +84,13 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
      * @param accepted whether another member accepts the relay
      */
     public String advice(ConnectionDiagnosis seen, boolean accepted) {
-        return seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && selfSigned && !accepted
-                ? "if you have not revoked the relay, admit it on a member: " + admittingCommand()
-                : seen.advice(false).sentence();
+        String general = seen.advice(false).sentence();
+        if (seen.stage() != ConnectionStage.CERTIFICATE_REFUSED || !selfSigned) {
+            return general;
+        }
+        return accepted
+                ? "if that member is starting or catching up, wait. Otherwise, " + general
+                : "if you have not revoked the relay, admit it on a member: " + admittingCommand();
     }
 
     private static List<String> chains(X509Certificate certificate) {

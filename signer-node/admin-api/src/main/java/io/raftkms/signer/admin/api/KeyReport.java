@@ -72,4 +72,8 @@ public record KeyReport(
                 .map(pause -> pause.fromHeight().getAsLong())
                 .orElse(null);
     }
+
+    public boolean sealed() {
+        return state.equals(SEALED);
+    }
 }

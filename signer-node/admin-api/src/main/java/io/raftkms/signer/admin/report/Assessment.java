@@ -23,6 +23,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Assessment {
+    /** A chain that gets no vote at all comes before one whose votes are late. */
+    private static final Comparator<ChainStatus> MOST_URGENT = Comparator.comparing(
+                    (ChainStatus chain) -> !chain.losesVotes())
+            .thenComparing(chain -> chain.losesVotes() && chain.missesBlocks())
+            .thenComparing(ChainStatus::chainState);
+
     private final ClusterReport report;
     private final KeyTable keys;
     private final Connections connections;
@@ -74,7 +80,7 @@ public final class Assessment {
         return chains.get(() -> judges().stream()
                 .filter(judge -> !isMistyped(judge.evidence()))
                 .map(ChainJudge::status)
-                .sorted(Comparator.comparing(ChainStatus::chainState))
+                .sorted(MOST_URGENT)
                 .toList());
     }
 
@@ -86,6 +92,11 @@ public final class Assessment {
     /** How many nodes of a chain are down or behind while another one signs. */
     public int unfitStandbys(String chainId) {
         return judge(chainId).map(judge -> judge.unfitStandbys().size()).orElse(0);
+    }
+
+    /** Whether the leader cannot read a chain, or only from the node that stands in for its RPC addresses. */
+    public boolean rpcFails(String chainId) {
+        return judge(chainId).filter(ChainJudge::rpcFails).isPresent();
     }
 
     private Problems listed() {
@@ -148,7 +159,7 @@ public final class Assessment {
 
     private boolean lacks(String member, String publicKey) {
         return report.keys().stream()
-                .filter(key -> key.publicKey().equals(publicKey) && !key.state().equals(KeyReport.SEALED))
+                .filter(key -> key.publicKey().equals(publicKey) && !key.sealed())
                 .map(key -> keys.row(key.chainId(), publicKey).holders())
                 .anyMatch(holders -> !holders.isEmpty() && !holders.contains(member));
     }

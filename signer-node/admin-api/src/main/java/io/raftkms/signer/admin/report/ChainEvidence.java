@@ -117,9 +117,7 @@ record ChainEvidence(
 
     /** The enrolled keys that are not sealed. */
     List<KeyReport> unsealed() {
-        return keys.stream()
-                .filter(key -> !key.state().equals(KeyReport.SEALED))
-                .toList();
+        return keys.stream().filter(key -> !key.sealed()).toList();
     }
 
     /** The unsealed keys or, without any, those that members have. Leaves out a type that only a newer release knows. */

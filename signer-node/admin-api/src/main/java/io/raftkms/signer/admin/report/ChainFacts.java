@@ -8,10 +8,13 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.config.ChainSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
  * @param traits of the chains that have any; null from releases without the setting {@code network}
  * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
  * @param procedures what the member has seen of unfinished procedures
+ * @param missed by chain id, the newest missed block; empty except on the leader, and from older releases
  */
 public record ChainFacts(
         boolean confirmations,
@@ -37,26 +41,17 @@ public record ChainFacts(
         List<DefinedChain> defined,
         List<Traits> traits,
         List<Recovered> recovered,
-        ProcedureFacts procedures) {
+        ProcedureFacts procedures,
+        Map<String, Miss> missed) {
     /** For members of older releases, which report none of this. */
-    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of());
+    static final ChainFacts NONE =
+            new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of(), null, null);
 
     public ChainFacts {
         defined = defined == null ? List.of() : defined;
         recovered = recovered == null ? List.of() : recovered;
         procedures = procedures == null ? ProcedureFacts.NONE : procedures;
-    }
-
-    /** As an older release reports them. */
-    public ChainFacts(
-            boolean confirmations,
-            List<ChainObservation> observed,
-            List<NotEnrolled> notEnrolled,
-            List<String> unacceptedLowerings,
-            List<DefinedChain> defined,
-            List<Traits> traits,
-            List<Recovered> recovered) {
-        this(confirmations, observed, notEnrolled, unacceptedLowerings, defined, traits, recovered, null);
+        missed = missed == null ? Map.of() : missed;
     }
 
     /** @param address of the key, upper-case hex */
@@ -101,7 +96,12 @@ public record ChainFacts(
             List<DefinedChain> defined,
             List<ChainSettings> chains,
             List<ChainKey> ofLostCluster,
-            ProcedureFacts procedures) {
+            ProcedureFacts procedures,
+            Function<String, Optional<Miss>> newestMiss) {
+        Map<String, Miss> missed = new TreeMap<>();
+        for (ChainObservation chain : observed) {
+            newestMiss.apply(chain.chainId()).ifPresent(miss -> missed.put(chain.chainId(), miss.withoutDetails()));
+        }
         List<NotEnrolled> notEnrolled = configured.stream()
                 .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
                 .map(key -> NotEnrolled.of(key, enrolling.apply(key)))
@@ -129,6 +129,7 @@ public record ChainFacts(
                 defined,
                 traits,
                 recovered,
-                procedures);
+                procedures,
+                missed);
     }
 }

@@ -4,12 +4,14 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -33,13 +35,12 @@ import java.util.stream.Stream;
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
+ * <tr><td>blocks are missed because the node waits for its signer<td>{@link MissTroubles}
  * <tr><td>RPC shows that the node is catching up, or stuck<td>{@link NodeTroubles#behind}
  * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
  * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
  * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
- * <tr><td>RPC shows that a fifth of the votes keep going missing<td>as one of the next two rows, by most of these votes
- * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
- * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
+ * <tr><td>RPC shows that votes are missing<td>{@link MissTroubles}
  * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
  * <tr><td>a connected node's last request was {@linkplain ChainEvidence#signs signed recently}<td>signing
  * <tr><td>the mark is unconfirmed<td>mark unconfirmed
@@ -51,15 +52,6 @@ import java.util.stream.Stream;
 final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
     static final int MISSED_IN_A_ROW = 3;
-
-    /** Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. RaftkmsMissingBlocks has the same limit. */
-    private static final int MISSED_PERCENT = 20;
-
-    /** Fewer commits give no ratio, and this many votes in a row show that the losses have ended. */
-    private static final int TELLING_BLOCKS = 20;
-
-    /** A restart or two of the node leave gaps that need no action once they are over. */
-    private static final int RECURRING_GAPS = 3;
 
     /** With these problems, the chain has no use for a vote, so none is lost. */
     private static final Set<ProblemCode> WAITS =
@@ -75,6 +67,7 @@ final class ChainJudge {
     private final RequestTroubles requests;
     private final NodeTroubles nodes;
     private final NetworkTroubles networks;
+    private final MissTroubles misses;
 
     /** Present while the chain seems halted at a height at which the cluster has signed a vote. */
     private final Optional<HeldVote> vote;
@@ -90,12 +83,19 @@ final class ChainJudge {
         this.keys = new KeyTroubles(report, chain, new DefinedTroubles(report, chain), requests);
         this.nodes = new NodeTroubles(report, chain, requests);
         this.networks = new NetworkTroubles(report, chain);
+        this.misses = new MissTroubles(report, chain, networks);
         this.vote =
                 chain.haltedAt().map(height -> HeldVote.at(height, chain)).orElseGet(() -> HeldVote.withoutRpc(chain));
     }
 
     ChainEvidence evidence() {
         return chain;
+    }
+
+    /** Differs between chains that must not form a group: that would hide a measured cause, or a warning against wiping a node. */
+    String variant() {
+        return status().reason() + " " + neededVote().isPresent() + " " + status().losesVotes() + " "
+                + misses.measured().map(Miss::reasons).filter(any -> status().missesBlocks());
     }
 
     KeyTroubles keys() {
@@ -127,9 +127,15 @@ final class ChainJudge {
         Optional<KeyObservation> commits = chain.observedKeys().stream()
                 .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
                 .max(Comparator.comparing(KeyObservation::missed));
+        ChainState state = trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING);
+        String reason =
+                trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null);
+        boolean waits = why.map(this::losesNoVote).orElseGet(chain::isIdle);
+        Optional<String> nilVotes =
+                ofLeader(ProblemKind.NIL_VOTES).map(ProblemReport::code).findFirst();
         return new ChainStatus(
                 chain.id(),
-                trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING).word(),
+                state.word(),
                 trouble.map(ChainTrouble::canSign).orElse(true),
                 position(trouble.isEmpty()).orElse(null),
                 chain.lastSignedMs().orElse(null),
@@ -140,7 +146,7 @@ final class ChainJudge {
                         .distinct()
                         .sorted()
                         .toList(),
-                trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null),
+                reason,
                 why.map(Problem::headline).orElse(null),
                 why.map(Problem::cause).orElse(null),
                 why.map(Problem::next).orElse(null),
@@ -157,8 +163,37 @@ final class ChainJudge {
                                 .filter(WITHOUT_BLOCKS::contains)
                                 .isEmpty())
                         .orElse(null),
-                why.map(found -> found.code().word()).or(this::nilVotes).orElse(null),
-                why.map(this::losesNoVote).orElseGet(chain::isIdle));
+                why.map(found -> found.code().word()).or(() -> nilVotes).orElse(null),
+                waits,
+                verdict(state, reason, waits) == Verdict.DOWN
+                        && !why.map(misses::votesAgain).orElse(false),
+                misses.measured().map(Miss::cause).orElse(null));
+    }
+
+    /** {@code OK} is a claim, so a new state does not compile without a decision here. */
+    Verdict verdict(ChainState state, String reason, boolean waits) {
+        List<KeyReport> own = chain.unsealed();
+        boolean byOperator = own.stream().allMatch(key -> key.secondSigner() == null && key.recovering() == null);
+        return switch (state) {
+            // With a sealed key, the validator is no longer this cluster's.
+            case SIGNING, MOVED_OUT -> Verdict.OK;
+            case PREPARED -> keys.defined().ofPrepared().isEmpty() ? Verdict.OK : Verdict.DEGRADED;
+            case NOT_CONFIGURED -> Verdict.DEGRADED;
+            case PAUSED -> byOperator ? Verdict.DEGRADED : Verdict.DOWN;
+            case REFUSED -> ReasonCode.ABOVE_MAX_HEIGHT.word().equals(reason) ? Verdict.DEGRADED : Verdict.DOWN;
+            // A member that is cut off sees no signature for a chain that is paused or prepared, and should see none.
+            case NO_LEADER ->
+                byOperator && own.stream().allMatch(KeyTroubles::isPausedNow) ? Verdict.DEGRADED : Verdict.DOWN;
+            case NETWORK_MISMATCH,
+                    UNANSWERED,
+                    KEY_UNUSABLE,
+                    MARK_UNCONFIRMED,
+                    NOT_IN_VALIDATOR_SET,
+                    MISSING_FROM_COMMITS,
+                    WAITING_FOR_NODE,
+                    HALTED,
+                    NOT_ENROLLED -> waits ? Verdict.DEGRADED : Verdict.DOWN;
+        };
     }
 
     /** One key outside the set says nothing about the votes of another. */
@@ -168,13 +203,17 @@ final class ChainJudge {
                 : WAITS.contains(why.code());
     }
 
-    /** The code of the leader's warning that the signed votes support no block. */
-    private Optional<String> nilVotes() {
+    /** The warning names a relay if all of the chain's addresses fail, so that only the validator's own node is read. */
+    boolean rpcFails() {
+        return status().rpcTrouble() != null
+                || ofLeader(ProblemKind.SPARE_RPC_FAILING)
+                        .anyMatch(warning -> warning.subject().relay() != null);
+    }
+
+    private Stream<ProblemReport> ofLeader(ProblemKind kind) {
         return report.leading().map(leader -> leader.facts().problems()).orElse(List.of()).stream()
-                .filter(problem -> chain.id().equals(problem.subject().chain()))
-                .map(ProblemReport::code)
-                .filter(ProblemKind.NIL_VOTES.word()::equals)
-                .findFirst();
+                .filter(problem -> chain.id().equals(problem.subject().chain())
+                        && kind.word().equals(problem.code()));
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -247,12 +286,11 @@ final class ChainJudge {
                 .or(() -> outsideTheSet(request))
                 .or(() -> request.map(this::withVote))
                 .or(() -> nodes.absent().map(this::withVote))
+                .or(misses::ofSigner)
                 .or(() -> nodes.behind().map(this::withVote))
                 .or(() -> notCounted().map(this::withVote))
-                .or(this::halted)
-                .or(this::missesOften)
-                .or(this::missing)
-                .or(this::notAsked)
+                .or(() -> halted().map(halt -> halt.with(nodes.orHarmless(halt.why()))))
+                .or(misses::find)
                 .or(this::proposalsLost)
                 .or(() -> chain.signs() ? nodes.ofOneKey() : Optional.of(quiet()));
     }
@@ -263,7 +301,7 @@ final class ChainJudge {
     }
 
     /** Advice to keep a node as it is would otherwise forbid the cure of a broken node. */
-    Optional<HeldVote> neededVote() {
+    private Optional<HeldVote> neededVote() {
         return vote.filter(chain::mayNeed);
     }
 
@@ -355,7 +393,7 @@ final class ChainJudge {
                                         : ", and RPC shows no block at height ")
                                 + height,
                         "check the node's peers. If it has peers, look for an invalid signature in the node's log; "
-                                + ifFork() + ". Restart the node after the fix")));
+                                + networks.ifFork() + ". Restart the node after the fix")));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
@@ -366,17 +404,9 @@ final class ChainJudge {
                         "proposals of " + chain.id() + " are signed, but do not become blocks",
                         "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
                                 + " were signed, but did not become blocks",
-                        "look for an invalid or late block in the node's log; " + ifFork()
+                        "look for an invalid or late block in the node's log; " + networks.ifFork()
                                 + ". This state clears when a proposal becomes a block, or 100 blocks after"
                                 + " the last lost proposal")));
-    }
-
-    /** For a fork that neither its key, its id nor its requests show. */
-    private String ifFork() {
-        return "if the chain runs a fork of CometBFT, "
-                + networks.olderHolder()
-                        .map(holder -> "upgrade " + holder + ", and ")
-                        .orElse("") + "check the chain's network setting (docs/reference/networks.md)";
     }
 
     private Optional<ChainTrouble> halted() {
@@ -460,66 +490,6 @@ final class ChainJudge {
                 headline,
                 headline + ": it gets no new block, and no independent node confirms a halt" + unsigned,
                 answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
-    }
-
-    private Optional<ChainTrouble> missesOften() {
-        return chain.observedKeys().stream()
-                .filter(key -> chain.signs()
-                        && key.blocksSeen() >= TELLING_BLOCKS
-                        && 100 * key.missed() >= MISSED_PERCENT * key.blocksSeen()
-                        && key.gaps() >= RECURRING_GAPS
-                        && key.presentInARow() < TELLING_BLOCKS)
-                .findFirst()
-                .map(key -> {
-                    String headline = "the validator of " + chain.id() + " keeps missing blocks";
-                    String cause = "the validator of " + chain.id() + " missed " + key.missed() + " of the last "
-                            + key.blocksSeen() + " blocks, and can be jailed; this cluster signed "
-                            + key.signedButMissing() + " of the missing votes";
-                    return 2 * key.signedButMissing() >= key.missed()
-                            ? ChainTrouble.uncounted(ProblemKind.MISSED_BLOCKS.because(headline, cause, lateVotes()))
-                            : ChainTrouble.waiting(
-                                    ProblemKind.MISSED_BLOCKS.because(
-                                            headline,
-                                            cause,
-                                            whyMissed(
-                                                    "If the node keeps falling behind or restarting, check its peers, load and log")));
-                });
-    }
-
-    private Advice lateVotes() {
-        return whyMissed("If the votes were signed in time, check the node's peers, clock and load; " + ifFork());
-    }
-
-    /** The counts alone cannot tell a slow node from one that had to wait for its signer. */
-    private Advice whyMissed(String then) {
-        return Advice.of(
-                "see the cause with `",
-                Remedy.run("chain missed").with(chain.id()).asOptional(),
-                "`. " + then);
-    }
-
-    private Optional<ChainTrouble> missing() {
-        return chain.observedKeys().stream()
-                .filter(key -> chain.signs() && key.signedButMissingInARow() >= MISSED_IN_A_ROW)
-                .findFirst()
-                .map(key -> ChainTrouble.uncounted(ProblemKind.MISSED_BLOCKS.because(
-                        "votes of " + chain.id() + " are signed, but missing from the commits",
-                        "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
-                                + " were signed, but are missing from the commits",
-                        lateVotes())));
-    }
-
-    /** A recent signature proves little while the chain makes blocks without the validator. */
-    private Optional<ChainTrouble> notAsked() {
-        return chain.observedKeys().stream()
-                .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
-                .findFirst()
-                .map(key -> ChainTrouble.waiting(ProblemKind.MISSED_BLOCKS.because(
-                        "the node of " + chain.id() + " is not keeping up with the chain",
-                        "the last " + key.missedInARow() + " commits of " + chain.id()
-                                + " lack the validator's vote, and this cluster did not sign at least one of"
-                                + " these votes",
-                        whyMissed("If the node has just come back, wait for three blocks"))));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

@@ -4,8 +4,8 @@ import io.raftkms.consensus.message.ProblemCode;
 import java.util.Locale;
 
 /**
- * The answer to "does this chain sign?". {@link ChainJudge} decides it. Tables list chains in the order of these
- * constants, so the states that need an operator come first. The {@link #word} of a state is in JSON and metrics: never
+ * The answer to "does this chain sign?". {@link ChainJudge} decides it. Tables list the chains that lose votes first,
+ * and otherwise follow the order of these constants. The {@link #word} of a state is in JSON and metrics: never
  * change it.
  */
 public enum ChainState implements ProblemCode {

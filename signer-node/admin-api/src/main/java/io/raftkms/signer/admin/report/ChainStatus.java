@@ -31,6 +31,8 @@ import java.util.Objects;
  * @param code that of the problem, which can say more than the state; null while the chain signs, unless it {@link
  *     #votesNil}
  * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
+ * @param losesVotes whether the chain is {@code DOWN} for a fault that costs votes now, or may do so
+ * @param missedCause the measured cause of the newest missed block, while blocks are missed; else absent from the JSON
  */
 public record ChainStatus(
         String chainId,
@@ -52,7 +54,9 @@ public record ChainStatus(
         List<Address> addresses,
         @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble,
         String code,
-        boolean waits) {
+        boolean waits,
+        boolean losesVotes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String missedCause) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;
@@ -106,6 +110,10 @@ public record ChainStatus(
     /** Whether the votes are signed, but all recent ones are for nil instead of the block. */
     boolean votesNil() {
         return ProblemKind.NIL_VOTES.word().equals(code);
+    }
+
+    boolean missesBlocks() {
+        return ProblemKind.MISSED_BLOCKS.word().equals(code);
     }
 
     /** See {@link ChainState#retired}. */

@@ -92,7 +92,7 @@ public final class Connections {
     }
 
     /** The Raft port opens only after the hello, for which a member may have waited for long. */
-    private boolean isYoung(String name) {
+    boolean isYoung(String name) {
         return named(name)
                 .flatMap(Connections::reach)
                 .filter(own -> Objects.requireNonNullElse(own.raftOpenMs(), own.peerOpenMs()) < START_MS)

@@ -102,14 +102,14 @@ public record DefinedChain(
         Map<String, DefinedChain> chains = new HashMap<>();
         defined.forEach(chain -> chains.put(chain.chainId(), chain));
         Set<String> signing = keys.stream()
-                .filter(key -> !key.state().equals(KeyReport.SEALED))
+                .filter(key -> !key.sealed())
                 .map(KeyReport::chainId)
                 .collect(Collectors.toSet());
         return keys.stream()
                 .filter(key -> {
                     DefinedChain chain = chains.get(key.chainId());
                     return chain == null
-                            || !key.state().equals(KeyReport.SEALED)
+                            || !key.sealed()
                             || (!chain.removed()
                                     && key.address().equals(chain.address())
                                     && !signing.contains(key.chainId()));

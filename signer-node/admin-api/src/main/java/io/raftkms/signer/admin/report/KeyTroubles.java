@@ -59,7 +59,7 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
 
     /** @param signer the member on which the key must work; empty if it is not known */
     Optional<ChainTrouble> ofKey(KeyReport key, Optional<ClusterReport.Member> signer) {
-        return key.state().equals(KeyReport.SEALED)
+        return key.sealed()
                 ? Optional.of(ChainTrouble.blocking(ChainState.MOVED_OUT, movedOut()))
                 : paused(key).or(() -> unusable(key, signer));
     }

@@ -77,29 +77,24 @@ public record LinkFacts(
 
     /** The same link, as if its last request, its last proposal or both had not been refused. */
     LinkFacts without(boolean last, boolean proposal) {
-        return new LinkFacts(
-                chainId,
-                validator,
-                state,
-                sinceSeconds,
-                requests,
-                lastAsked,
-                lastError,
-                roundTripMs,
-                last && answers != null
-                        ? new Answers(answers.signedMs(), answers.late(), 0, null, false, null)
-                        : answers,
-                new LinkReasons(
-                        reasons.errorCode(),
-                        last ? null : reasons.last(),
-                        proposal ? null : reasons.proposal(),
-                        reasons.rawBytes(),
-                        reasons.network()),
-                resolvedMs);
+        LinkReasons left = new LinkReasons(
+                reasons.errorCode(),
+                last ? null : reasons.last(),
+                proposal ? null : reasons.proposal(),
+                reasons.rawBytes(),
+                reasons.network());
+        return with(last, left, resolvedMs);
     }
 
     /** The same link, without failures whose cause has ended. */
     public LinkFacts withoutFailures() {
+        return with(true, reasons.withoutFailures(), answers.failedMs());
+    }
+
+    private LinkFacts with(boolean forgetLast, LinkReasons left, Long resolved) {
+        Answers kept = forgetLast && answers != null
+                ? new Answers(answers.signedMs(), answers.late(), 0, null, false, null)
+                : answers;
         return new LinkFacts(
                 chainId,
                 validator,
@@ -109,8 +104,8 @@ public record LinkFacts(
                 lastAsked,
                 lastError,
                 roundTripMs,
-                new Answers(answers.signedMs(), answers.late(), 0, null, false, null),
-                reasons.withoutFailures(),
-                answers.failedMs());
+                kept,
+                left,
+                resolved);
     }
 }

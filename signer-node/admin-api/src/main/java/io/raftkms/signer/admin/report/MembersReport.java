@@ -51,7 +51,9 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                                 : chains.traits().stream()
                                         .filter(chain -> wanted.test(chain.chainId()))
                                         .toList(),
-                        chains.recovered()),
+                        chains.recovered(),
+                        null,
+                        null),
                 null,
                 all.httpListen(),
                 null,

@@ -106,9 +106,9 @@ final class NetworkTroubles {
                 .map(NetworkTroubles::upgrade);
     }
 
-    /** The member or relay that serves the node, if its release is older than the support for forks. */
-    Optional<String> olderHolder() {
-        return chain.links().stream()
+    /** Advice for a fork that neither its key, its id nor its requests show. Older releases serve no fork. */
+    String ifFork() {
+        String upgrade = chain.links().stream()
                 .filter(HeldLink::admitted)
                 .map(HeldLink::holder)
                 .filter(holder -> holder.kind() == HolderKind.RELAY
@@ -117,8 +117,11 @@ final class NetworkTroubles {
                                         .filter(relay -> relay.name().equals(holder.name()))
                                         .allMatch(relay -> relay.process() == null)
                         : members.stream().anyMatch(one -> one.name().equals(holder.name()) && isOlder(one)))
-                .map(Object::toString)
-                .findFirst();
+                .findFirst()
+                .map(holder -> "upgrade " + holder + ", and ")
+                .orElse("");
+        return "if the chain runs a fork of CometBFT, " + upgrade
+                + "check the chain's network setting (docs/reference/networks.md)";
     }
 
     private Optional<Need> ofKey() {

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -16,22 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Why no node asks for the votes of a chain, as far as the links show it. */
-final class NodeTroubles {
+record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
     static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
 
     static final String UNSTICK = "check the node's peers and its log, and then restart the node. If the log shows a"
             + " wrong app hash, install the right binary, and roll the node back or sync it again";
 
-    private final ClusterReport report;
-    private final ChainEvidence chain;
-    private final RequestTroubles requests;
-    private final String nobody;
-
-    NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
-        this.report = report;
-        this.chain = chain;
-        this.requests = requests;
-        this.nobody = "no node of " + chain.id() + " is requesting signatures";
+    private String nobody() {
+        return "no node of " + chain.id() + " is requesting signatures";
     }
 
     /** Present if no node is connected. */
@@ -48,8 +41,8 @@ final class NodeTroubles {
         if (current.isEmpty()) {
             HeldLink link = chain.links().get(0);
             return Optional.of(waiting(ProblemKind.RELAY_SILENT.because(
-                    nobody,
-                    nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
+                    nobody(),
+                    nobody() + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
                     Advice.of("start the relay on that host, or open the members' peer ports to the relay")
                             .then(Remedy.startRelay(link.holder().name())))));
         }
@@ -57,14 +50,14 @@ final class NodeTroubles {
                 .filter(link -> link.link().reasons().error().equals(Optional.of(ReasonCode.NODE_SILENT)))
                 .findFirst();
         if (hanging.isEmpty() && current.stream().anyMatch(HeldLink::parked)) {
-            return Optional.of(waiting(servedElsewhere()));
+            return Optional.of(waiting(silentPort()));
         }
         return hanging.or(() -> current.stream()
                         .filter(link -> link.link().reasons().error().isPresent())
                         .findFirst())
                 .map(this::failed)
-                .or(() -> Optional.of(waiting(
-                        ProblemKind.NODE_ABSENT.seen(nobody, advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
+                .or(() -> Optional.of(waiting(ProblemKind.NODE_ABSENT.seen(
+                        nobody(), advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
     }
 
     /** Present if RPC shows that the nodes do not follow the chain. A node that RPC does not show may still sign. */
@@ -142,7 +135,7 @@ final class NodeTroubles {
     private ChainTrouble failed(HeldLink link) {
         ReasonCode code = link.link().reasons().error().orElseThrow();
         Problem why = ProblemKind.NODE_ABSENT.because(
-                nobody + ": " + code.summary(), nobody + " (" + link.link().lastError() + ")", advice(code, link));
+                nobody() + ": " + code.summary(), nobody() + " (" + link.link().lastError() + ")", advice(code, link));
         return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
     }
 
@@ -156,27 +149,40 @@ final class NodeTroubles {
                 : advice;
     }
 
-    /** A node serves one signer at a time, and leaves the others in its queue. A proxy or another service may be silent too. */
-    private Problem servedElsewhere() {
+    /**
+     * The kernel accepts connections for a node that hangs. A node that serves another signer leaves them in its queue too,
+     * but it goes on voting, and its RPC answers.
+     */
+    private Problem silentPort() {
+        boolean direct = chain.links().stream().anyMatch(link -> !link.relayed());
         String silent = report.members().stream()
-                .filter(member -> member.facts() == null)
+                .filter(member -> direct && member.facts() == null)
                 .map(ClusterReport.Member::name)
                 .collect(Collectors.joining(", "));
-        String headline = nobody + ", although its port accepts connections";
-        return silent.isEmpty()
-                ? ProblemKind.NODE_ABSENT.because(
-                        headline,
-                        headline + ": the port is silent, so the node may be connected to another signer",
-                        Advice.of(
-                                        "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
-                                                + " signer, check that the port leads to the node, and restart the node")
-                                .then(Remedy.stopOtherSigner(chain.id()))
-                                .then(Remedy.restartNode(chain.id())))
-                : ProblemKind.NODE_ABSENT.because(
-                        headline,
-                        headline + ": the node may still be waiting for " + silent + ", which this member cannot reach",
-                        Advice.of("wait a few seconds; if this persists, restart the node")
-                                .then(Remedy.restartNode(chain.id())));
+        Problem why = ProblemKind.NODE_ABSENT.seen(nobody() + ", although its port accepts connections");
+        Remedy restart = Remedy.restartNode(chain.id());
+        Remedy stop = Remedy.stopOtherSigner(chain.id());
+        if (!silent.isEmpty()) {
+            return why.and(
+                    ": the node may have hung, or still be waiting for " + silent + ", which this member cannot reach",
+                    Advice.of("wait a few seconds; if this persists, restart the node")
+                            .then(restart));
+        }
+        if (chain.lastSignedMs().isPresent()
+                || chain.rpcTrouble().isPresent()
+                || chain.observedKeys().stream().anyMatch(key -> key.missedInARow() > 0)) {
+            return why.and(
+                    ": the port is silent, so the node may have hung",
+                    Advice.of(
+                                    "read the node's log, and restart the node if it has hung. If it still works, check that the port"
+                                            + " leads to the node, and permanently stop any other signer before the restart")
+                            .then(List.of(stop.asOptional(), restart)));
+        }
+        return why.and(
+                ": the port is silent, so the node may be connected to another signer, or may have hung",
+                Advice.of("permanently stop any other signer for this node, such as an old tmkms. If there is no other"
+                                + " signer, check that the port leads to the node, and restart the node")
+                        .then(List.of(stop, restart)));
     }
 
     /** Why a connected node has no recent signature. */
@@ -196,37 +202,43 @@ final class NodeTroubles {
                                     + IF_WAITING)
                             .then(chain.restartIfWaiting())));
         }
-        return waiting(ChainState.WAITING_FOR_NODE.seen(
+        Problem why = ChainState.WAITING_FOR_NODE.seen(
                 connected + "is not requesting votes",
-                chain.observed().map(seen -> seen.halted()).isPresent()
-                        ? Advice.of(
-                                "check catching_up in the node's /status, and compare the node's height with a block explorer."
-                                        + " If the node is behind, check its peers and its log")
-                        : idleWithoutRpc()));
-    }
-
-    private Advice idleWithoutRpc() {
-        Advice check = Advice.of("check the node's /status to see whether the node is catching_up, the chain is halted,"
-                + " or the validator is jailed");
+                "check catching_up in the node's /status, and compare the node's height with a block explorer."
+                        + " If the node is behind, check its peers and its log");
+        if (chain.observed().map(ChainObservation::halted).isPresent()) {
+            return waiting(why);
+        }
+        Advice check =
+                Advice.of("check the node's /status to see whether the node has hung or is catching_up, the chain is"
+                        + " halted, or the validator is jailed");
         if (!chain.isAnswered()) {
             check = Advice.of(check, ". " + IF_WAITING).then(chain.restartIfWaiting());
         }
-        if (chain.rpcTrouble().isPresent()) {
-            return Advice.of(
-                    check,
-                    ". RPC cannot show the exact cause: " + chain.rpcTrouble().get());
-        }
-        if (!chain.isDefined()) {
-            return Advice.of(
-                    check, "; set rpc in the chain's [[chain]] table so that the status can show the exact cause");
-        }
+        return waiting(
+                chain.rpcTrouble().isPresent()
+                        ? why.with(Advice.of(
+                                check,
+                                ". RPC cannot show the exact cause: "
+                                        + chain.rpcTrouble().get()))
+                        : orHarmless(why.with(check)));
+    }
 
-        return Advice.of(
-                check,
-                "; set rpc so that the status can show the exact cause: ",
-                Remedy.run("chain set")
-                        .with(chain.id(), "--rpc", Placeholder.URL)
-                        .asOptional());
+    /** Adds the causes of a silence that only another operator's node can prove, unless such a node is read. */
+    Problem orHarmless(Problem silence) {
+        if (chain.lastUnsigned().isPresent()
+                || chain.nodes().voteDelivered()
+                || chain.observed().filter(ChainObservation::haltCorroborated).isPresent()) {
+            return silence;
+        }
+        Remedy set = Remedy.run("chain set").with(chain.id(), "--rpc", Placeholder.URL);
+        return silence.and(
+                ". The chain may also be quiet because it makes no empty blocks, or the other validators may be late,"
+                        + " as after an upgrade",
+                Advice.of(
+                        silence.advice(),
+                        ". The status can tell these cases apart if it reads another operator's node: ",
+                        chain.isDefined() ? set.asOptional() : "set rpc in the chain's [[chain]] table"));
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */

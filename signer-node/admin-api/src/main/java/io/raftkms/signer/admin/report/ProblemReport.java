@@ -103,6 +103,11 @@ public record ProblemReport(
                 .ofRelay(subject.relay());
     }
 
+    /** The cause, after the member that has the problem. */
+    public String title() {
+        return (member == null ? "" : "member " + member + ": ") + cause;
+    }
+
     public Verdict severity() {
         return Verdict.valueOf(verdict);
     }

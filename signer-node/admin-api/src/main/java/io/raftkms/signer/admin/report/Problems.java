@@ -5,8 +5,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
-import io.raftkms.signer.admin.api.KeyReport;
-import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,8 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Lists what is wrong in a report, and decides how bad each problem is. {@code OK} is a claim: a chain is listed unless
- * {@link #verdict} has a reason why it is fine, and a new state does not compile without a decision there. Every warning
+ * The one list of what is wrong in a report. A chain is listed unless {@link ChainJudge#verdict} says that it is fine. Every warning
  * counts as {@code DEGRADED}, and so does a member that is unhealthy, unreachable or drained. Without a leader that has
  * keys, the cluster is {@code DOWN}.
  *
@@ -47,7 +44,6 @@ final class Problems {
     private final Assessment cluster;
     private final List<ChainStatus> chains;
     private final List<Entry> found = new ArrayList<>();
-    private final List<Problem> reported;
 
     /** What can explain a warning about a chain. */
     private final List<Problem> causes = new ArrayList<>();
@@ -56,7 +52,8 @@ final class Problems {
         this.report = report;
         this.chains = chains;
         this.cluster = report.assessment();
-        reported = report.answering().stream().flatMap(this::reportedBy).toList();
+        List<Problem> reported =
+                report.answering().stream().flatMap(this::reportedBy).toList();
         causes.addAll(reported);
         chains.stream()
                 .filter(chain -> !chain.signs())
@@ -66,7 +63,31 @@ final class Problems {
                 .filter(id -> cluster.unfitStandbys(id) > 0)
                 .forEach(id -> causes.add(
                         ProblemKind.STANDBY_UNFIT.seen("a standby is unfit").ofChain(id)));
-        list();
+
+        boolean led = report.isLed()
+                || report.leading().filter(leader -> !leader.witness()).isPresent();
+        Optional<Problem> fault = report.health().fault();
+        fault.ifPresent(why -> add(led ? why.ofMember(report.self()) : why.as(Verdict.DOWN)));
+
+        // An alarm of a second signer comes before all other warnings.
+        reported.stream().filter(one -> one.code() == MessageCode.COPIED_KEY).forEach(this::add);
+        // Without a leader, the fault of the cluster is the cause for every chain, and names the missing members.
+        boolean explained = !led && fault.isPresent();
+        chains.stream()
+                .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
+                .forEach(this::ofChain);
+        if (!explained) {
+            Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why.as(Verdict.DOWN)));
+            unreachable();
+        }
+        new StatusWarnings(report).all().forEach(warning -> add(warning, true));
+        report.answering().forEach(this::ofMember);
+        reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
+        report.unusedKeys().forEach(this::ofUnusedKey);
+        // Listed only in place of OK, because within seconds it usually ends or becomes a diagnosis.
+        if (entries().allMatch(Entry::explained)) {
+            cluster.connections().unproven().ifPresentOrElse(this::add, this::ofTolerance);
+        }
     }
 
     /** In the order in which they were found. */
@@ -116,39 +137,10 @@ final class Problems {
         return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause, rpcFails));
     }
 
-    private void list() {
-        boolean led = report.isLed()
-                || report.leading().filter(leader -> !leader.witness()).isPresent();
-        Optional<Problem> fault = report.health().fault();
-        fault.ifPresent(why -> add(led ? why.ofMember(report.self()) : why.as(Verdict.DOWN)));
-
-        // An alarm of a second signer comes before all other warnings.
-        reported.stream().filter(one -> one.code() == MessageCode.COPIED_KEY).forEach(this::add);
-        // Without a leader, the fault of the cluster is the cause for every chain, and names the missing members.
-        boolean explained = !led && fault.isPresent();
-        chains.stream()
-                .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
-                .forEach(this::ofChain);
-        if (!explained) {
-            Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why.as(Verdict.DOWN)));
-            unreachable();
-        }
-        new StatusWarnings(report).all().forEach(warning -> add(warning, true));
-        report.answering().forEach(this::ofMember);
-        reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
-        report.unusedKeys().forEach(this::ofUnusedKey);
-        // Listed only in place of OK, because within seconds it usually ends or becomes a diagnosis.
-        if (entries().allMatch(Entry::explained)) {
-            cluster.connections().unproven().ifPresentOrElse(this::add, this::ofTolerance);
-        }
-    }
-
     private void ofChain(ChainStatus chain) {
         Verdict verdict = verdict(chain);
         if (verdict != Verdict.OK) {
-            // A warning against wiping a node must not be folded into the problem of another chain.
-            boolean holdsVote = judge(chain.chainId()).neededVote().isPresent();
-            String variant = chain.reason() + " " + holdsVote;
+            String variant = judge(chain.chainId()).variant();
             Problem why = chain.why().as(verdict);
             found.add(new Entry(why, ProblemReport.of(why, chain.chainId(), chain.state(), variant), false, false));
         }
@@ -161,37 +153,7 @@ final class Problems {
     }
 
     private Verdict verdict(ChainStatus chain) {
-        return switch (chain.chainState()) {
-            // A recent vote was signed, and RPC shows nothing against it.
-            case SIGNING -> Verdict.OK;
-            // The key is sealed, so the validator is no longer this cluster's.
-            case MOVED_OUT -> Verdict.OK;
-            case PREPARED ->
-                judge(chain.chainId()).keys().defined().ofPrepared().isEmpty() ? Verdict.OK : Verdict.DEGRADED;
-            case NOT_CONFIGURED -> Verdict.DEGRADED;
-            case PAUSED, REFUSED, NO_LEADER -> isStoppedByOperator(chain) ? Verdict.DEGRADED : Verdict.DOWN;
-            case NETWORK_MISMATCH,
-                    UNANSWERED,
-                    KEY_UNUSABLE,
-                    MARK_UNCONFIRMED,
-                    NOT_IN_VALIDATOR_SET,
-                    MISSING_FROM_COMMITS,
-                    WAITING_FOR_NODE,
-                    HALTED,
-                    NOT_ENROLLED -> chain.waits() ? Verdict.DEGRADED : Verdict.DOWN;
-        };
-    }
-
-    private boolean isStoppedByOperator(ChainStatus chain) {
-        List<KeyReport> keys = judge(chain.chainId()).evidence().unsealed();
-        boolean pausedByCluster = keys.stream().anyMatch(key -> key.secondSigner() != null || key.recovering() != null);
-        return switch (chain.chainState()) {
-            case PAUSED -> !pausedByCluster;
-            case REFUSED -> ReasonCode.ABOVE_MAX_HEIGHT.word().equals(chain.reason());
-            // A member that is cut off sees no signature for a chain that is paused or prepared, and should see none.
-            case NO_LEADER -> !pausedByCluster && keys.stream().allMatch(KeyTroubles::isPausedNow);
-            default -> false;
-        };
+        return judge(chain.chainId()).verdict(chain.chainState(), chain.reason(), chain.waits());
     }
 
     /** A member that is silent for a drill needs no help, and the drill has its own warning. */

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.RelayIdentity;
 import java.util.List;
@@ -57,6 +58,13 @@ final class RelayWarnings {
         Connections connections = report.assessment().connections();
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
+        // An older release refuses every admitted relay during its start, and a new member does until it has the log.
+        Optional<String> starting = there.stream().filter(connections::isYoung).findFirst();
+        if (seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && starting.isPresent()) {
+            return ProblemKind.MEMBER_STARTING.seen(
+                    "member " + starting.get() + " is starting, and does not accept " + relay + " yet",
+                    "wait a few seconds");
+        }
         // The status advises no firewall rule for a host that only the relay names.
         Problem problem = ProblemKind.CONNECTION.seen(
                 named.sentence(),

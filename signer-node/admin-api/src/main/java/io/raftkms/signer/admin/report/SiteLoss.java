@@ -49,29 +49,16 @@ public final class SiteLoss {
                     "on each member, set site in the member's own [[cluster.member]] table, and run "
                             + Remedy.named("reload"));
         }
-        Tolerance tolerance = report.assessment().tolerance();
-        String advice = "this cluster would not survive the loss of that site. Spread the members over three sites,"
-                + " and keep the key in at least two sites";
+
         List<String> names = away.stream().map(ClusterReport.Member::name).toList();
-        List<Tolerance.Need> unmet = tolerance.without(names);
-        if (!unmet.isEmpty() && unmet.get(0).kind() == ToleranceKind.MAJORITY) {
-            long remaining = unmet.get(0).able().stream()
-                    .filter(name -> !names.contains(name))
-                    .count();
-            throw refused(
-                    "without site " + site + ", " + remaining + " of "
-                            + report.voters().size() + " voters would remain, which is not a majority",
-                    advice);
-        }
-        if (names.containsAll(tolerance.leaders())) {
-            throw refused("without site " + site + ", no remaining voter could sign with every key", advice);
-        }
+        Tolerance tolerance = report.assessment().tolerance();
+        List<Tolerance.Need> unmet = tolerance.mayFail() < 0 ? List.of(tolerance.tightest()) : tolerance.without(names);
         if (!unmet.isEmpty()) {
             throw refused(
                     "without site " + site + ", signing would stop: "
                             + unmet.get(0).sentence(),
-                    "this cluster would not survive the loss of that site. Give the key or a key share to more"
-                            + " members in other sites");
+                    "this cluster would not survive the loss of that site. Spread the members over three sites,"
+                            + " and give the key or a key share to more members in other sites");
         }
         return names;
     }

@@ -122,7 +122,7 @@ final class StatusWarnings {
 
     private void ofLastSigner(KeyReport key) {
         List<String> able = cluster.keys().signers(key);
-        if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
+        if (able.size() == 1 && !key.sealed()) {
             Problem alone = ProblemKind.NO_SPARE.seen(
                     "only member " + able.get(0) + " still has the key of chain " + key.chainId()
                             + ". If that member fails, signing stops, because a witness has no key",

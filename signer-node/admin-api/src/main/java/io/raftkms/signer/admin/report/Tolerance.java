@@ -35,7 +35,11 @@ public final class Tolerance {
      * @param possible how many would count if every member were in order
      * @param reason the need in words
      */
-    public record Need(ToleranceKind kind, int required, List<String> able, int possible, String reason) {
+    public record Need(int required, List<String> able, int possible, String reason, boolean ofShares) {
+        Need(int required, List<String> able, int possible, String reason) {
+            this(required, able, possible, reason, false);
+        }
+
         int spare() {
             return able.size() - required;
         }
@@ -82,22 +86,17 @@ public final class Tolerance {
         live = voters.stream().filter(one -> keys.isLive(one.name())).toList();
         int required = voters.size() / 2 + 1;
         majority = new Need(
-                ToleranceKind.MAJORITY,
                 required,
                 liveNames(one -> true),
                 voters.size(),
                 "a majority is " + required + " of " + voters.size() + " voters");
         int possible = (int) voters.stream().filter(one -> !one.witness()).count();
         needs.add(majority);
-        needs.add(new Need(
-                ToleranceKind.KEY,
-                1,
-                liveNames(one -> !one.witness()),
-                possible,
-                "signing needs a voter that is not a witness"));
+        needs.add(
+                new Need(1, liveNames(one -> !one.witness()), possible, "signing needs a voter that is not a witness"));
         List<String> complete = new ArrayList<>(liveNames(one -> !one.witness()));
         for (KeyReport key : report.keys()) {
-            if (!key.state().equals(KeyReport.SEALED)) {
+            if (!key.sealed()) {
                 needOf(key, possible).ifPresent(need -> {
                     needs.add(need);
                     // A fitting share helps the leader, but its holder can lead only if the key works there.
@@ -109,17 +108,11 @@ public final class Tolerance {
                 });
             }
         }
-        allKeys = new Need(
-                ToleranceKind.KEY,
-                1,
-                List.copyOf(complete),
-                possible,
-                "signing needs a leader with the keys of all chains");
+        allKeys = new Need(1, List.copyOf(complete), possible, "signing needs a leader with the keys of all chains");
         needs.add(allKeys);
         if (complete.isEmpty()) {
             // Some chains are down already. Another leader may lack the keys of those that still sign.
             needs.add(new Need(
-                    ToleranceKind.KEY,
                     1,
                     liveNames(one -> !one.witness() && one.name().equals(report.leader())),
                     possible,
@@ -136,15 +129,14 @@ public final class Tolerance {
         return keys.shares(key.publicKey())
                 .filter(holders -> holders.spare() >= 0 || whole.isEmpty())
                 .map(holders -> new Need(
-                        ToleranceKind.SHARES,
                         holders.threshold(),
                         holders.fitting(),
                         possible,
-                        chain + holders.threshold() + " matching shares"))
+                        chain + holders.threshold() + " matching shares",
+                        true))
                 .or(() -> whole.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(
-                                new Need(ToleranceKind.KEY, 1, whole, possible, chain + "a member with its key")));
+                        : Optional.of(new Need(1, whole, possible, chain + "a member with its key")));
     }
 
     private List<String> liveNames(Predicate<ClusterReport.Member> which) {
@@ -188,7 +180,6 @@ public final class Tolerance {
                 .flatMap(group -> needs.stream()
                         .filter(need -> need.spare() >= 0)
                         .map(need -> new Need(
-                                ToleranceKind.MAJORITY,
                                 need.required(),
                                 need.able().stream().filter(group::contains).toList(),
                                 majority.possible(),
@@ -205,11 +196,6 @@ public final class Tolerance {
         return unmet.isEmpty() && !Collections.disjoint(away, majority.able())
                 ? amongConnected(away).filter(need -> need.spare() < 0).stream().toList()
                 : unmet;
-    }
-
-    /** The members that could lead, and sign with every key. */
-    List<String> leaders() {
-        return allKeys.able();
     }
 
     Summary summary() {

@@ -234,6 +234,19 @@ class ConnectionsTest {
     }
 
     @Test
+    void startingMemberIsNoReasonToDoubtTheCertificateOfARelay() {
+        cluster.hear(new RelayReportBuilder("r", "10.0.0.5", "1")
+                .unreachable(List.of(new ProbedPort("c", 26671, false, "certificate_refused", "")))
+                .build());
+
+        cluster.reach("c", fine(2000, 1000L));
+        assertThat(problems()).map(ProblemReport::code).containsExactly("member_starting");
+
+        cluster.reach("c", fine(600_000, 600_000L));
+        assertThat(problems()).map(ProblemReport::code).containsExactly("connection");
+    }
+
+    @Test
     void everyWarningOfAnOlderOrSilentRelayHasARemedyOnItsHost() {
         cluster.hear(new RelayReportBuilder("old", "10.0.0.5", "1")
                 .warnings(List.of("anything"))

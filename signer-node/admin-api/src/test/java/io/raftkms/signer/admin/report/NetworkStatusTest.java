@@ -295,7 +295,7 @@ class NetworkStatusTest {
     @Test
     void threeLostVotesOrProposalsInARowAreTheState() {
         observe(null, 3, false, 0);
-        assertMissing("the last 3 votes");
+        assertMissing("the last 3 blocks");
 
         observe(null, 0, false, 3);
         assertMissing("the last 3 proposals");
@@ -463,7 +463,9 @@ class NetworkStatusTest {
                                 chain, false, null, null, address().hex(), null, null, null, null))
                         : List.of(),
                 older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
-                recovered);
+                recovered,
+                null,
+                null);
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
         MemberFacts facts = new MemberFactsBuilder("0.1.0")
                 .links(has ? List.of(links.getOrDefault(name, usual)) : List.of())

@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
@@ -39,6 +40,7 @@ final class ReportSketch {
     List<ChainFacts.Recovered> recovered = List.of();
     List<ChainObservation> observed = List.of();
     List<ProblemReport> problems = List.of();
+    Map<String, Miss> missed;
     boolean defined = true;
     boolean removed;
 
@@ -140,7 +142,8 @@ final class ReportSketch {
                         : List.of(),
                 List.of(),
                 recovered,
-                procedures.get(name));
+                procedures.get(name),
+                leads ? missed : null);
         MemberFacts facts = new MemberFacts(
                 "0.1.0",
                 leads ? links : List.of(),

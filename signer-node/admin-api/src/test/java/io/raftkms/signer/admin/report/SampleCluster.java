@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class SampleCluster {
     private final List<String> commits = new ArrayList<>();
     private final Map<String, ReachFacts> reach = new HashMap<>();
     private final List<RelayReport> relays = new ArrayList<>();
+    private final List<ChainObservation> observed = new ArrayList<>();
     private String leader = "a";
     private boolean cutOff;
     private boolean drained;
@@ -116,6 +118,14 @@ public final class SampleCluster {
 
     public SampleCluster forgetEnrolment(String chain) {
         ledger.remove(chain);
+        return this;
+    }
+
+    /** The chain has missed many blocks, but the newest ones have its votes. */
+    public SampleCluster recover(String chain) {
+        ChainObservation.KeyObservation key =
+                new ChainObservation.KeyObservation("A6F4BC32", true, 0.1, 100, 40, 40, 0, 0, false, 0, 5, 10);
+        observed.add(new ChainObservation(chain, 7L, 100L, false, null, false, null, List.of(key)));
         return this;
     }
 
@@ -221,6 +231,7 @@ public final class SampleCluster {
                 .configuration("/var/lib/raftkms/raftkms.toml")
                 .reach(reach.get(name))
                 .relays(relays)
+                .chains(new ChainFacts(false, observed, List.of(), List.of(), null, null, null, null, null))
                 .build();
     }
 }

@@ -169,7 +169,7 @@ class SigningVerdictTest {
                 .build();
 
         assertThat(ready(List.of(idle), List.of(key("chain-1", FLOOR))).sentence())
-                .startsWith("NOT SIGNING: the node of chain-1 is connected, but is not requesting votes: ");
+                .startsWith("NOT SIGNING: the node of chain-1 is connected, but is not requesting votes. ");
     }
 
     /** Its Raft port is blocked, and its ledger is old; the others answer it and sign. */

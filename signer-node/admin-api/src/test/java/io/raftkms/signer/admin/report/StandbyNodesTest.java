@@ -231,7 +231,8 @@ class StandbyNodesTest {
                 .follows("a")
                 .relays(relays)
                 .configuration("/a/raftkms.toml")
-                .chains(new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()))
+                .chains(new ChainFacts(
+                        true, List.of(), List.of(), List.of(), defined, List.of(), List.of(), null, null))
                 .build();
         LedgerReport.Mark mark = new LedgerReport.Mark(1000, 0, "precommit");
         List<KeyReport> keys = chains.stream()

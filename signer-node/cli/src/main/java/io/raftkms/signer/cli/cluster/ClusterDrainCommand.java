@@ -8,7 +8,6 @@ import io.raftkms.signer.admin.api.DrainReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Tolerance;
-import io.raftkms.signer.admin.report.ToleranceKind;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import java.util.List;
@@ -40,7 +39,7 @@ public final class ClusterDrainCommand extends DrainingCommand {
         List<Tolerance.Need> unmet = status.assessment().tolerance().without(List.of(status.self()));
         String outage = "signing stops while " + status.self() + " is down: ";
         for (Tolerance.Need need : unmet) {
-            if (need.kind() == ToleranceKind.SHARES && !allowOutage) {
+            if (need.ofShares() && !allowOutage) {
                 throw new CommandException(
                         MessageCode.DRAIN_REFUSED,
                         outage + need.sentence(),

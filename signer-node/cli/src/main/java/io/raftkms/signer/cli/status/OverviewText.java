@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -11,15 +12,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The text of {@code status}, which is also the top of {@code top}. It fits a given number of rows, however many problems
- * there are. Of each {@linkplain ProblemReport#group group} of problems, the first is shown. Groups that do not
- * fit are cut to one row, and then only counted.
+ * The text of {@code status}, which is also the top of {@code top}. Of each {@linkplain ProblemReport#group group} of problems, the
+ * first is shown. A group that loses votes now always has its advice and all its chains. Other groups that do not fit a given
+ * number of rows are cut to one row, and then only counted.
  */
 final class OverviewText {
     /** Of an ordinary terminal, without the last column: erasing the rest of a line also erases that one. */
@@ -32,13 +34,13 @@ final class OverviewText {
     private static final Pattern LAST_COMMAND = Pattern.compile("(?:^|(?<=: ))raftkms [a-z](?:(?![.,;:] ).)*$");
 
     private final Overview overview;
-    private final Map<String, String> labels;
+    private final Map<String, ChainStatus> chains;
     private final boolean wholeCommands;
 
     /** @param wholeCommands whether a long command stays on one line, so that it can be pasted; {@code top} cuts long lines */
     OverviewText(ClusterReport report, Overview overview, boolean wholeCommands) {
         this.overview = overview;
-        this.labels = report.chains().stream().collect(Collectors.toMap(ChainStatus::chainId, ChainStatus::label));
+        this.chains = report.chains().stream().collect(Collectors.toMap(ChainStatus::chainId, chain -> chain));
         this.wholeCommands = wholeCommands;
     }
 
@@ -55,7 +57,8 @@ final class OverviewText {
             List<String> block = block(groups.get(shown));
             int left = groups.size() - shown - 1;
             int reserved = left == 0 ? 0 : Math.min(left, 3) + 2;
-            if (shown > 0 && rows(lines) + rows(block) + reserved > mostRows) {
+            boolean mayFold = shown > 0 && groups.stream().skip(shown).noneMatch(this::losesVotes);
+            if (mayFold && rows(lines) + rows(block) + reserved > mostRows) {
                 break;
             }
             lines.addAll(block);
@@ -70,6 +73,11 @@ final class OverviewText {
                     + Remedy.named("status --json"));
         }
         return lines;
+    }
+
+    private boolean losesVotes(List<ProblemReport> group) {
+        ChainStatus chain = chains.get(group.get(0).chainId());
+        return chain == null ? group.get(0).severity() == Verdict.DOWN : chain.losesVotes();
     }
 
     private static int rows(List<String> lines) {
@@ -95,16 +103,17 @@ final class OverviewText {
         }
         lines.addAll(wrapped(INDENT, "to do: " + first.next(), first));
         if (group.size() > 1) {
-            lines.add(others(group));
+            lines.addAll(wrapped(INDENT, others(group), first));
         }
         return lines;
     }
 
     private String title(ProblemReport problem) {
         if (problem.chainId() != null) {
-            return problem.chainId() + ": " + labels.get(problem.chainId());
+            return problem.chainId() + ": "
+                    + Objects.requireNonNull(chains.get(problem.chainId())).label();
         }
-        return (problem.member() == null ? "" : "member " + problem.member() + ": ") + problem.cause();
+        return problem.title();
     }
 
     private String brief(List<ProblemReport> group) {
@@ -114,9 +123,9 @@ final class OverviewText {
         return (title.length() <= room ? title : title.substring(0, room - 3) + "...") + more;
     }
 
-    /** {@code likewise 39 more: juno-1, osmosis-1, ...} in one row. */
+    /** {@code likewise 39 more: juno-1, osmosis-1, ...}: one row, unless the chains lose votes. */
     private String others(List<ProblemReport> group) {
-        StringBuilder line = new StringBuilder(INDENT + "likewise " + (group.size() - 1) + " more");
+        StringBuilder line = new StringBuilder("likewise " + (group.size() - 1) + " more");
         String separator = ": ";
         List<String> names = group.stream()
                 .skip(1)
@@ -128,7 +137,7 @@ final class OverviewText {
             return line.toString();
         }
         for (String name : names) {
-            if (line.length() + name.length() + ", , ...".length() > WIDTH) {
+            if (!losesVotes(group) && INDENT.length() + line.length() + name.length() + ", , ...".length() > WIDTH) {
                 return line + separator + "...";
             }
             line.append(separator).append(name);

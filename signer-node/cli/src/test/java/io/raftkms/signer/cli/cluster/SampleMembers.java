@@ -97,7 +97,8 @@ public final class SampleMembers {
                 .place(place)
                 .follows(plain.follows())
                 .configuration("/" + member.name() + ".toml")
-                .chains(new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()))
+                .chains(new ChainFacts(
+                        true, List.of(), List.of(), List.of(), defined, List.of(), List.of(), null, null))
                 .stored(stored)
                 .build();
     }

@@ -16,6 +16,7 @@ import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.definitions.DefinitionSignal;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.keys.InvitedHost;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import io.raftkms.signer.signing.threshold.AppliedIndex;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
@@ -59,7 +60,8 @@ record ClusterParts(
         DefinitionSignal signal = new DefinitionSignal(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
         AppliedIndex applied = new AppliedIndex(signal);
 
-        PeerCallHandler peers = new PeerCallHandler();
+        RelayGrants saved = new RelayGrants(name -> Optional.empty(), AcceptedDefinitions.read(data));
+        PeerCallHandler peers = new PeerCallHandler(saved::isAdmitted);
         FailStop failStop = new RemovalMark(data).watch(startup.failStop());
         RatisClusterMember member =
                 open.add(RatisClusterMember.start(settings, peers, failStop, startup.clock(), applied));

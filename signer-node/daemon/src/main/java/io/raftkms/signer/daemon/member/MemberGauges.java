@@ -11,11 +11,11 @@ import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.report.Assessment;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.daemon.metrics.GaugeReadings;
@@ -38,9 +38,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
@@ -169,36 +169,21 @@ final class MemberGauges {
         return last;
     }
 
-    /** The warning names a relay if all of a chain's addresses fail, so that only the validator's own node is read. */
-    private static List<String> chainsWithStandIn(ClusterReport status) {
-        return status.answering().stream()
-                .flatMap(member -> Stream.ofNullable(member.facts().problems()).flatMap(List::stream))
-                .filter(problem -> ProblemKind.SPARE_RPC_FAILING.word().equals(problem.code()))
-                .flatMap(problem -> Stream.ofNullable(problem.subject()))
-                .filter(subject -> subject.relay() != null)
-                .flatMap(subject -> Stream.ofNullable(subject.chain()))
-                .toList();
-    }
-
     /** The answers of the status: whether the cluster is healthy, and whether each chain signs and can be read. */
     void ofStatus(Supplier<ClusterReport> status) {
-
         metrics.gauge(
                 MetricFamily.CLUSTER_HEALTHY.series(),
                 () -> status.get().health().healthy() ? 1 : 0);
         metrics.gauges(
                 MetricFamily.CHAIN_STATE,
                 readings -> status.get().chains().forEach(chain -> readings.add(1, chain.chainId(), chain.state())));
-        Supplier<List<String>> withStandIn = metrics.oncePerScrape(() -> chainsWithStandIn(status.get()));
-        Map<MetricFamily, ToLongFunction<ChainStatus>> ofChain = Map.of(
-                MetricFamily.CHAIN_RPC_FAILING, chain -> chain.rpcTrouble() != null ? 1 : 0,
-                MetricFamily.CHAIN_WAITING, chain -> chain.waits() ? 1 : 0,
-                MetricFamily.STANDBY_NODES_UNFIT,
-                        chain -> status.get().assessment().unfitStandbys(chain.chainId()));
+        Map<MetricFamily, ToLongBiFunction<Assessment, ChainStatus>> ofChain = Map.of(
+                MetricFamily.CHAIN_RPC_FAILING, (cluster, chain) -> cluster.rpcFails(chain.chainId()) ? 1 : 0,
+                MetricFamily.CHAIN_WAITING, (cluster, chain) -> chain.waits() ? 1 : 0,
+                MetricFamily.STANDBY_NODES_UNFIT, (cluster, chain) -> cluster.unfitStandbys(chain.chainId()));
         ofChain.forEach((family, value) -> metrics.gauges(family, readings -> {
-            for (ChainStatus chain : status.get().assessment().expected()) {
-                readings.add(value.applyAsLong(chain), chain.chainId());
-            }
+            Assessment cluster = status.get().assessment();
+            cluster.expected().forEach(chain -> readings.add(value.applyAsLong(cluster, chain), chain.chainId()));
         }));
     }
 

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,13 @@ final class PeerCallHandler implements PeerHandler {
     private final CompletableFuture<PeerDispatcher> dispatcher = new CompletableFuture<>();
     private final CompletableFuture<Welcomes> welcomes = new CompletableFuture<>();
     private final RelayQuestions questions = new RelayQuestions(System::nanoTime);
+
+    private final Predicate<RelayIdentity> admittedAtStart;
+
+    /** @param admittedAtStart whether the definitions in this member's files admit a relay */
+    PeerCallHandler(Predicate<RelayIdentity> admittedAtStart) {
+        this.admittedAtStart = admittedAtStart;
+    }
 
     /** The way to the nodes behind relays. */
     RelayQuestions questions() {
@@ -97,11 +105,11 @@ final class PeerCallHandler implements PeerHandler {
         return welcomes.thenApply(service -> AdminJson.bytes(service.of(caller)));
     }
 
-    /** A relay that comes before the services exist connects again within a second. */
+    /** A refusal during the start would look like a bad certificate. Each call waits for the services, which check again. */
     @Override
     public boolean admitsRelay(RelayIdentity relay) {
         if (!served.isDone()) {
-            return false;
+            return admittedAtStart.test(relay);
         }
         boolean admitted = served.join().relays().admits(relay);
         if (!admitted) {

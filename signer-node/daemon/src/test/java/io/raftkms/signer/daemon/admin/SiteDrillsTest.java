@@ -104,7 +104,8 @@ class SiteDrillsTest {
     void siteWithTheOnlyKeyThatWorksStaysAndTheStatusWarns() {
         ClusterReport report = report(one("a", "fra", true), one("b", "ams", false), one("w", "lon", true));
 
-        assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "fra")).hasMessageContaining("no remaining voter");
+        assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "fra"))
+                .hasMessageContaining("needs a member with its key (available: a)");
         assertThat(report.assessment().problems())
                 .filteredOn(problem -> problem.code().equals("no_spare"))
                 .map(ProblemReport::cause)

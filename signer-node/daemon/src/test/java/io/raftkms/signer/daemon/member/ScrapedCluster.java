@@ -15,6 +15,8 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.report.ChainFacts;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -47,6 +49,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +59,7 @@ import java.util.stream.Stream;
 
 /**
  * A leader with one chain of 5 s blocks, in simulated time, as Prometheus scrapes it. The ledger, the commit watch, the judge
- * and the metrics are the real ones. The node's requests and the link's report are scripted.
+ * and the metrics are the real ones. The node's requests, the link's report and the causes of misses are scripted.
  */
 final class ScrapedCluster implements AutoCloseable {
     static final String CHAIN = "chain-1";
@@ -101,6 +104,7 @@ final class ScrapedCluster implements AutoCloseable {
     private final SignerMetrics metrics = new SignerMetrics();
     private final CommitWatch watch;
     private final Map<String, List<String>> series = new TreeMap<>();
+    private final Map<String, Miss> missed = new HashMap<>();
     private Duration now = Duration.ZERO;
     private long height = FakeNode.FIRST;
     private int scrapes;
@@ -173,6 +177,12 @@ final class ScrapedCluster implements AutoCloseable {
             return;
         }
         Vote fate = votes.apply(height);
+        if (fate == Vote.LATE || fate == Vote.NOT_ASKED) {
+            MissReason why = fate == Vote.LATE ? MissReason.SIGNED_IN_TIME : MissReason.SYNCING;
+            missed.put(
+                    CHAIN,
+                    new Miss(Miss.BLOCK, height, height, null, why.cause().word(), List.of(why.word()), null, null));
+        }
         if (fate != Vote.NOT_ASKED) {
             ask(fate);
         }
@@ -261,7 +271,9 @@ final class ScrapedCluster implements AutoCloseable {
                         ? List.of(new DefinedChain(CHAIN, false, null, null, address, null, null, null, null))
                         : List.of(),
                 List.of(),
-                recovered ? List.of(new ChainFacts.Recovered(CHAIN, address)) : List.of());
+                recovered ? List.of(new ChainFacts.Recovered(CHAIN, address)) : List.of(),
+                null,
+                Map.copyOf(missed));
         MemberFacts facts = new MemberFactsBuilder("0.1.0")
                 .links(configured ? links() : List.of())
                 .keys(configured ? List.of(MemberFacts.Key.of(key, usable)) : List.of())

@@ -112,9 +112,7 @@ public record ChainView(
     private static ChainView of(KnownChains known, String id, ChainStatus line) {
         ChainDefinition chain = known.inForce(id).map(known.keys()::applyTo).orElse(null);
         String definedIn = chain == null ? "file" : "cluster";
-        if (chain != null && chain.removed()) {
-            return removed(known, chain);
-        }
+        boolean removed = chain != null && chain.removed();
 
         List<String> with = new ArrayList<>();
         List<String> unusable = new ArrayList<>();
@@ -125,39 +123,25 @@ public record ChainView(
                     .filter(key -> chain == null || key.publicKey().equals(chain.publicKey()))
                     .filter(key -> key.holders().contains(member.name()) && !lacksShare(member.facts(), key))
                     .toList();
-            (member.facts() == null ? unreachable : held.isEmpty() ? without : with).add(member.name());
-            if (!held.stream().allMatch(key -> key.working().contains(member.name()))) {
-                unusable.add(member.name());
+            if (member.facts() == null) {
+                unreachable.add(member.name());
+            } else if (!removed) {
+                (held.isEmpty() ? without : with).add(member.name());
+                if (!held.stream().allMatch(key -> key.working().contains(member.name()))) {
+                    unusable.add(member.name());
+                }
+            } else if (member.facts().stored() != null) {
+                (stores(member.facts(), chain) ? with : without).add(member.name());
             }
         }
-        return new ChainView(
-                id,
-                definedIn,
-                line == null ? "unknown" : line.state(),
-                chain,
-                line,
-                with,
-                unusable,
-                without,
-                unreachable);
+        String state = removed ? REMOVED : line == null ? "unknown" : line.state();
+        return new ChainView(id, definedIn, state, chain, removed ? null : line, with, unusable, without, unreachable);
     }
 
     /** No member opens the key of a removed chain, so only the members' inventories show who still has it. */
-    private static ChainView removed(KnownChains known, ChainDefinition chain) {
+    private static boolean stores(MemberFacts member, ChainDefinition chain) {
         String address = ConsensusAddress.of(chain.key().publicKey()).hex();
-        List<String> with = new ArrayList<>();
-        List<String> without = new ArrayList<>();
-        List<String> unreachable = new ArrayList<>();
-        for (ClusterReport.Member member : known.holders()) {
-            if (member.facts() == null) {
-                unreachable.add(member.name());
-            } else if (member.facts().stored() != null) {
-                boolean keeps = member.facts().stored().stream()
-                        .anyMatch(key -> key.address().equals(address) && KEPT.contains(key.held()));
-                (keeps ? with : without).add(member.name());
-            }
-        }
-        return new ChainView(chain.id(), "cluster", REMOVED, chain, null, with, List.of(), without, unreachable);
+        return member.stored().stream().anyMatch(key -> key.address().equals(address) && KEPT.contains(key.held()));
     }
 
     /** A member can have a share file without a share, which a repair fills. */

@@ -6,7 +6,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.DefinedChain;
@@ -108,7 +107,7 @@ final class JoinKeys {
                 .filter(one ->
                         one.chainId().equals(key.chainId()) && one.publicKey().equals(key.publicKey()))
                 .findFirst()
-                .map(enrolled -> !enrolled.state().equals(KeyReport.SEALED))
+                .map(enrolled -> !enrolled.sealed())
                 .orElseGet(() -> isDefined(key.chainId()));
     }
 

@@ -98,17 +98,19 @@ public record Doctor(Environment environment, PrintWriter err) {
         Map<String, ChainDefinition> defined =
                 AcceptedDefinitions.read(new DataDirectory(data)).chains();
         findings.addAll(SecondSignerCheck.findings(configuration, defined));
+        // The tables in the file are those of the first start; members and chains may have come and gone since.
+        Configuration present = DefinedChains.addTo(configuration.withSavedMembers());
         if (!configuration.isKeyless()) {
             findings.addAll(
                     NodeNameCheck.ofMember(DefinedChains.addTo(configuration, defined), InetAddress::getAllByName));
         }
         Optional<RunningMember> running = running(configuration, findings);
-        running.ifPresent(member -> findings.addAll(new EnrolmentChecks(configuration).against(member.status())));
-        // The tables in the file are those of the first start; members may have come and gone since.
-        Configuration present = configuration.withSavedMembers();
+        running.ifPresent(member ->
+                findings.addAll(new EnrolmentChecks(configuration).against(member.status(), defined.keySet())));
+
         present.cluster().flatMap(WrongHostCheck::finding).ifPresent(findings::add);
         String profile = present.cluster()
-                .flatMap(cluster -> others(present, cluster, running, findings))
+                .flatMap(cluster -> others(present, cluster, defined, running, findings))
                 .map(Profile::toString)
                 .orElse(null);
         findings.addAll(machine(running));
@@ -144,6 +146,7 @@ public record Doctor(Environment environment, PrintWriter err) {
     private Optional<Profile> others(
             Configuration configuration,
             ClusterSettings cluster,
+            Map<String, ChainDefinition> defined,
             Optional<RunningMember> running,
             List<Finding> findings) {
         Connections known = new Connections(
@@ -153,7 +156,7 @@ public record Doctor(Environment environment, PrintWriter err) {
         findings.addAll(others.measure());
         Optional<Duration> farthest = others.farthest();
         farthest.ifPresent(time -> findings.add(Profile.of(time).judge(time, configuration.timeouts())));
-        others.waiting().ifPresent(findings::add);
+        others.waiting(defined).ifPresent(findings::add);
         return farthest.map(Profile::of);
     }
 

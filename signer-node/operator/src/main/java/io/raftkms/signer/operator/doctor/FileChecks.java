@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.NotReady;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.SigningVerdict;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -24,7 +25,6 @@ import io.raftkms.signer.config.ConfigurationReading.Notice;
 import io.raftkms.signer.config.DiskSettings;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.devices.KeyStores;
-import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.operator.config.ConfiguredFiles;
@@ -319,8 +319,6 @@ final class FileChecks {
     /** Compares the keys in the files of a configuration with those that the cluster has enrolled. */
     static final class EnrolmentChecks {
         private static final String CHECK = "enrolment";
-        private static final Set<ChainState> OF_NODES =
-                Set.of(ChainState.PREPARED, ChainState.WAITING_FOR_NODE, ChainState.REFUSED);
 
         private final Configuration configuration;
 
@@ -328,17 +326,23 @@ final class FileChecks {
             this.configuration = configuration;
         }
 
-        /** One finding for each key on each of its chains, and one on whether the cluster signs. */
-        List<Finding> against(ClusterReport status) {
+        /** One finding for each key on each of its chains, one on whether the cluster signs, and its other problems. */
+        List<Finding> against(ClusterReport status, Set<String> defined) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
-            findings.addAll(otherChains(status));
-            String showStatus = Remedy.run("status").at(configuration.file()).toString();
-            status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
-            // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
-            AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
+            String named = status.ready() ? status.verdict().cause() : status.cause();
+            for (ProblemReport problem : status.assessment().problems()) {
+                if (!problem.cause().equals(named)) {
+                    findings.add(Finding.warn("cluster", problem.title(), problem.next()));
+                }
+            }
+            // The problems cover the other keys of defined chains. For those, a sealed key can be as intended.
+            status.keys().stream()
+                    .filter(key ->
+                            defined.contains(key.chainId()) && key.state().equals("enrolled"))
+                    .forEach(key -> findings.add(pass(key)));
             FirstMarks marks = FirstMarks.of(configuration.home());
-            keys().filter(key -> defined.chain(key.chainId()).isEmpty())
+            keys().filter(key -> !defined.contains(key.chainId()))
                     .map(key -> compare(key, status, marks))
                     .forEach(findings::add);
             return findings;
@@ -358,37 +362,25 @@ final class FileChecks {
                     : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
         }
 
-        /** {@link #signing} names only the first cause, and none for a chain that is prepared. */
-        private static List<Finding> otherChains(ClusterReport status) {
-            String named = status.ready() ? status.verdict().cause() : status.cause();
-            return status.overview().problems().stream()
-                    .filter(problem ->
-                            problem.chainId() != null && !problem.cause().equals(named))
-                    .filter(problem -> OF_NODES.contains(ChainState.ofWord(problem.state())))
-                    .map(problem -> Finding.warn("cluster", problem.cause(), problem.next()))
-                    .toList();
-        }
-
         private Finding compare(KeyId own, ClusterReport status, FirstMarks marks) {
             Optional<KeyReport> enrolled = status.key(own);
             // The file may have changed since the member read it, so the status cannot know this.
             if (enrolled.isEmpty()
-                    && status.keys().stream()
-                            .anyMatch(key -> key.chainId().equals(own.chainId())
-                                    && !key.state().equals(KeyReport.SEALED))) {
+                    && status.keys().stream().anyMatch(key -> key.chainId().equals(own.chainId()) && !key.sealed())) {
                 String detail = "the file holds key "
                         + ConsensusPublicKey.brief(own.publicKey().hex()) + " for chain " + own.chainId()
                         + ", but a different key is enrolled";
                 return Finding.fail(CHECK, Failure.of(MessageCode.KEY_NOT_ENROLLED, detail));
             }
             Optional<Problem> stopped = status.assessment().ofKey(own, Optional.empty(), marks::advice);
-            return stopped.map(EnrolmentChecks::finding).orElseGet(() -> {
-                KeyReport key = enrolled.orElseThrow();
-                return Finding.pass(
-                        CHECK,
-                        "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
-                                + ", last position " + Text.mark(key.mark()));
-            });
+            return stopped.map(EnrolmentChecks::finding).orElseGet(() -> pass(enrolled.orElseThrow()));
+        }
+
+        private static Finding pass(KeyReport key) {
+            return Finding.pass(
+                    CHECK,
+                    "key " + key.address() + " is " + key.state() + " on chain " + key.chainId() + ", last position "
+                            + Text.mark(key.mark()));
         }
 
         private static Finding finding(Problem why) {

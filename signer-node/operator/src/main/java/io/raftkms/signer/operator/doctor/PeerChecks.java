@@ -10,6 +10,7 @@ import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.ConnectionProbe;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ClusterSettings;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -78,7 +80,7 @@ final class PeerChecks {
      * How long a vote waits for the majority if this member leads, and whether guessing saves that; empty within one site,
      * or if too few voters answered.
      */
-    Optional<Finding> waiting() {
+    Optional<Finding> waiting(Map<String, ChainDefinition> defined) {
         long all =
                 cluster.members().stream().filter(member -> !member.listener()).count();
         int needed = (int) (all / 2);
@@ -89,10 +91,11 @@ final class PeerChecks {
         if (wait.compareTo(Profile.LAN.longestRoundTrip) <= 0) {
             return Optional.empty();
         }
+        Predicate<ChainSettings> shared = chain -> defined.containsKey(chain.id())
+                ? defined.get(chain.id()).threshold() != null
+                : configuration.keysOf(chain.id()).stream().anyMatch(ThresholdSettings.class::isInstance);
         String slow = configuration.chains().stream()
-                .filter(chain -> !chain.guessVotes())
-                .filter(chain ->
-                        configuration.keysOf(chain.id()).stream().noneMatch(ThresholdSettings.class::isInstance))
+                .filter(chain -> !chain.guessVotes() && !shared.test(chain))
                 .map(ChainSettings::id)
                 .collect(Collectors.joining(", "));
         return Optional.of(Finding.pass(
@@ -102,7 +105,7 @@ final class PeerChecks {
                                 "the round trip from this member to a majority takes %.1f ms; ",
                                 wait.toNanos() / RoundTrip.NANOS_PER_MILLI)
                         + (slow.isEmpty()
-                                ? configuration.shareFiles().isEmpty()
+                                ? configuration.chains().stream().noneMatch(shared)
                                         ? "guessed votes avoid this delay"
                                         : "a threshold key needs one round trip for each signature. With a"
                                                 + " 2-of-3 or 3-of-5 key, guess_votes avoids this delay"

@@ -10,8 +10,11 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.MembersFile;
+import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -21,8 +24,12 @@ import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.home.definitions.DefinitionStatement;
+import io.raftkms.signer.home.definitions.SignedDefinition;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.PushedKeys;
+import io.raftkms.signer.marks.export.StatementSigner;
 import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
@@ -137,6 +144,29 @@ class DoctorCommandTest {
                 assertThat(measured).as("a connection to member c").isNotNull();
                 assertThat(asked).as("a connection to the validator node").isNull();
             }
+        }
+    }
+
+    @Test
+    void knowsTheSignerPortOfAChainThatTheClusterDefines() throws Exception {
+        try (ServerSocketChannel node = listening()) {
+            home.edit("raft_port = 11910", "raft_port = " + port(node));
+            Configuration own =
+                    ((ConfigurationReading.Valid) ConfigurationFile.read(home.configuration())).configuration();
+            ChainDefinition chain = new ChainDraft("added-1", publicKey(), null)
+                    .validators(List.of("tcp://127.0.0.1:" + port(node)))
+                    .definition();
+            StatementSigner signer = new StatementSigner(
+                    PemFiles.certificates(own.tls().certificate()).get(0),
+                    PemFiles.privateKey(own.tls().key()),
+                    new SecureRandom());
+            DefinitionStatement statement = new DefinitionStatement(
+                    DefinitionStatement.FORMAT, "c", 1, 0, "a", "2026-01-01T00:00:00Z", chain, null);
+            AcceptedDefinitions.read(new DataDirectory(own.dataDirectory()))
+                    .store(List.of(SignedDefinition.sign(statement, signer)));
+
+            assertThat(doctor().out()).contains("not measured: port " + port(node));
+            assertThat(node.accept()).as("a connection to the validator node").isNull();
         }
     }
 

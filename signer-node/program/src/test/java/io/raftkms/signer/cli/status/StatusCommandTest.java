@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ReachFacts;
 import io.raftkms.signer.admin.report.SampleCluster;
@@ -148,6 +149,34 @@ class StatusCommandTest {
 
         assertThat(lines.get(3)).startsWith("chain-1: ");
         assertThat(lines.get(lines.size() - 1)).matches("And \\d+ more.* raftkms status --json");
+    }
+
+    @Test
+    void deadNodesComeBeforeChainsThatHaveRecovered() {
+        forty.chains().subList(0, 20).forEach(forty::recover);
+        List<String> dead = List.of("chain-31", "chain-35", "chain-40");
+        dead.forEach(forty::stopNode);
+
+        assertThat(forty.report().chains().subList(0, 3))
+                .map(ChainStatus::chainId)
+                .isEqualTo(dead);
+        assertThat(forty.report().summary().headline()).contains(dead);
+        assertThat(String.join("\n", screen())).containsSubsequence("chain-31: ", "chain-35", "chain-40", "chain-1: ");
+    }
+
+    @Test
+    void noChainThatLosesVotesIsFoldedAway() {
+        forty.chains().subList(4, 40).forEach(forty::stopNode);
+        forty.pauseForSecondSigner("chain-1")
+                .lackKey("a", "chain-2")
+                .forgetEnrolment("chain-3")
+                .refuse("chain-4", "height regression: asked 6/0/prevote, last height 7");
+        ClusterReport report = forty.report();
+
+        List<String> lines = new OverviewText(report, report.overview(), false).problems(12);
+
+        assertThat(String.join(" ", lines).split("[ ,:]+")).containsAll(forty.chains());
+        assertThat(lines).filteredOn(line -> line.startsWith("  to do: ")).hasSize(5);
     }
 
     /** The text, which must fit on a terminal of 80 by 24 together with two prompts. */

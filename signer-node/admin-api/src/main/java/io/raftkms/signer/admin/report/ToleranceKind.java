@@ -1,8 +1,0 @@
-package io.raftkms.signer.admin.report;
-
-/** What a {@link Need} counts. */
-public enum ToleranceKind {
-    MAJORITY,
-    KEY,
-    SHARES
-}

@@ -1,0 +1,182 @@
+package io.raftkms.signer.admin.report;
+
+import static io.raftkms.signer.admin.report.ReportSketch.CHAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.message.Verdict;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissCause;
+import io.raftkms.signer.admin.api.MissReason;
+import io.raftkms.signer.admin.api.NodeFacts;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whom the status blames while the validator's votes do not reach the blocks. */
+class LostVotesTest {
+    private static final String NODE = "tcp://127.0.0.1:27101";
+    private static final KeyObservation IN_A_ROW = commits(5, 5, 1, 0);
+    private static final KeyObservation SCATTERED = commits(30, 0, 20, 2);
+    private static final KeyObservation PRESENT = commits(5, 0, 1, 4);
+
+    private final ReportSketch cluster = new ReportSketch();
+
+    LostVotesTest() {
+        cluster.keys.add(ReportSketch.key(new LedgerReport.Mark(200, 0, "precommit"), 3, "enrolled", false, false));
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "200/0/precommit", 500L, null));
+    }
+
+    @ParameterizedTest
+    @EnumSource(MissReason.class)
+    void measuredCauseIsTheProblem(MissReason reason) {
+        Miss miss = miss(reason, 197);
+        for (KeyObservation commits : List.of(IN_A_ROW, SCATTERED)) {
+            observe(commits, NodeFacts.UNKNOWN);
+
+            assertThat(problem().code()).isEqualTo("missed_blocks");
+            assertThat(problem().cause()).contains(miss.explanation());
+            assertThat(json()).contains("\"missed_cause\" : \"" + reason.cause().word());
+            if (reason.cause() == MissCause.RELAY || reason.cause() == MissCause.CLUSTER) {
+                assertThat(problem().next()).doesNotContain("peers");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DELAYED, network",
+        "SLOW_DISK, disk",
+        "SLOW_KEY, device",
+        "OTHERS_MISSED, nothing to repair",
+        "LEFT_OUT, nothing to repair"
+    })
+    void adviceIsForThatCauseAndHasItsOwnGroup(MissReason reason, String advice) {
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        miss(MissReason.ASKED_LATE, 199);
+        String ofNode = problem().group();
+        miss(reason, 199);
+
+        assertThat(problem().next()).contains(advice).doesNotContain("peers");
+        assertThat(problem().group()).isNotEqualTo(ofNode);
+    }
+
+    @Test
+    void nodeThatFallsBehindWhileItWaitsForItsSignerIsNotBlamed() {
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "190/0/precommit", 30_000L, null));
+        observe(IN_A_ROW, new NodeFacts(null, 190L, false, false, false, false, 1000, true));
+        miss(MissReason.DID_NOT_ASK, 199);
+        assertThat(problem().code()).isEqualTo("node_stuck");
+
+        miss(MissReason.DELAYED, 199);
+        assertThat(problem().code()).isEqualTo("missed_blocks");
+    }
+
+    @Test
+    void olderLeaderOrAnEarlierOutageGivesNoCause() {
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        String unmeasured = json();
+        miss(MissReason.SLOW_DISK, 150);
+
+        assertThat(json()).isEqualTo(unmeasured).contains("chain missed").doesNotContain("missed_cause", "peers");
+    }
+
+    @Test
+    void causeEndsWithTheMisses() {
+        observe(PRESENT, NodeFacts.UNKNOWN);
+        miss(MissReason.SLOW_DISK, 196);
+
+        assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
+        assertThat(json()).doesNotContain("missed_cause");
+    }
+
+    @Test
+    void hungNodeIsNotTakenForOneThatUsesAnotherSigner() {
+        LinkFactsBuilder silent = new LinkFactsBuilder(CHAIN, NODE, "handshake");
+        cluster.relays.put("val-1", silent.build());
+        observe(PRESENT, NodeFacts.UNKNOWN);
+        assertThat(cluster.steps())
+                .as("the validator votes without this cluster")
+                .startsWith("STOP_OTHER_SIGNER");
+
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        assertHangs();
+        cluster.observed = List.of(new ChainObservation(CHAIN, 200L, 20_000L, null, null, false, "timed out", null));
+        assertHangs();
+        cluster.observed = List.of();
+        cluster.relays.put(
+                "val-1",
+                silent.answers(new MemberFacts.Answers(20_000L, 0, 0, null, false, null))
+                        .build());
+        assertHangs();
+
+        cluster.silent.add("c");
+        assertThat(cluster.line().cause())
+                .as("a relay's node waits for no member")
+                .doesNotContain("waiting for c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.1, 0.4})
+    void quietChainAndLateValidatorsAreNamedWithTheWayToTell(double share) {
+        cluster.observe(200, true, share, false);
+        assertNamesHarmlessCauses();
+
+        cluster.observed = List.of();
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "200/0/precommit", 600_000L, null));
+        assertNamesHarmlessCauses();
+    }
+
+    private void assertNamesHarmlessCauses() {
+        assertThat(problem().severity()).isEqualTo(Verdict.DOWN);
+        assertThat(problem().cause()).contains("empty blocks", "other validators", "upgrade");
+        assertThat(problem().next()).contains("--rpc");
+    }
+
+    private void assertHangs() {
+        assertThat(problem().cause()).contains("hung");
+        assertThat(cluster.steps()).containsExactly("RESTART_NODE");
+    }
+
+    private ProblemReport problem() {
+        List<ProblemReport> all = cluster.report().overview().problems();
+        assertThat(all).hasSize(1);
+        return all.get(0);
+    }
+
+    private String json() {
+        return AdminJson.text(cluster.line());
+    }
+
+    private Miss miss(MissReason reason, long height) {
+        Miss miss = new Miss(
+                Miss.BLOCK,
+                height,
+                height,
+                null,
+                reason.cause().word(),
+                List.of(reason.word()),
+                null,
+                "member b",
+                null);
+        cluster.missed = Map.of(CHAIN, miss);
+        return miss;
+    }
+
+    private void observe(KeyObservation key, NodeFacts nodes) {
+        cluster.observed =
+                List.of(new ChainObservation(CHAIN, 200L, 100L, false, null, false, null, List.of(key), null, nodes));
+    }
+
+    private static KeyObservation commits(int missed, int inARow, int gaps, int present) {
+        return new KeyObservation(
+                ReportSketch.ADDRESS, true, 0.1, 100, missed, missed, inARow, inARow, false, 0, gaps, present);
+    }
+}
