@@ -210,6 +210,9 @@ final class ChainFollower {
      */
     private void check(boolean leads) throws InterruptedException {
         check.remember();
+        if (leads && !state.is(Mode.IDLE) && budget.isSuspended()) {
+            return;
+        }
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && check.keys().isEmpty());
         boolean looks = own.isDue(check.signedHeight()) && !check.keys().isEmpty();

@@ -78,6 +78,11 @@ public final class CommitWatch {
                 clock);
     }
 
+    /** @param briefly holds for some seconds at most. Meanwhile, only a new leader's first look at each chain is made */
+    public void yieldWhile(BooleanSupplier briefly) {
+        shared.budget().suspendWhile(briefly);
+    }
+
     /** Problems for the status, in the order of the chains; none if nothing is wrong. */
     public List<Problem> warnings() {
         return Stream.concat(

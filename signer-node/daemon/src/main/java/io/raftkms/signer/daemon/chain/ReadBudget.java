@@ -17,6 +17,7 @@ final class ReadBudget {
     private static final int SMALLEST_SHARE = 4;
 
     private final BooleanSupplier votesWait;
+    private volatile BooleanSupplier suspended = () -> false;
     private int size = MOST;
     private int share;
     private long left;
@@ -25,6 +26,14 @@ final class ReadBudget {
     /** @param votesWait whether votes have waited since its last call */
     ReadBudget(BooleanSupplier votesWait) {
         this.votesWait = votesWait;
+    }
+
+    void suspendWhile(BooleanSupplier condition) {
+        suspended = condition;
+    }
+
+    boolean isSuspended() {
+        return suspended.getAsBoolean();
     }
 
     /** Returns whether votes have waited. */
@@ -39,7 +48,7 @@ final class ReadBudget {
 
     /** For a read of an old block, which gets only what the last round has left over. */
     synchronized boolean takeSpare() {
-        return spare-- > 0;
+        return !isSuspended() && spare-- > 0;
     }
 
     /** Returns how many of the wanted reads may be made. */

@@ -39,6 +39,7 @@ record ChainParts(
                 startup.clock(),
                 ChainTasks.threads("commit-reader"),
                 signing.times().load()::votesWait);
+        commits.yieldWhile(signing.times().load()::isColdAndBusy);
         MissedBlocks missed = new MissedBlocks(
                 cluster.member(),
                 signing.readers(),

@@ -3,10 +3,25 @@ package io.raftkms.signer.daemon.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VoteLoadTest {
-    private final VoteLoad load = new VoteLoad();
+    private long nanos;
+    private final VoteLoad load = new VoteLoad(() -> nanos);
+
+    @Test
+    void manyChainsHoldTheWatchesBackOnlyInTheFirstSeconds() {
+        commit(10, 900);
+        assertThat(load.isColdAndBusy()).as("with one chain").isFalse();
+        IntStream.range(0, 40).forEach(chain -> load.committed("chain-" + chain, 0));
+        assertThat(load.isColdAndBusy()).isTrue();
+        nanos = TimeUnit.SECONDS.toNanos(2);
+        assertThat(load.isColdAndBusy()).as("after a calm second").isFalse();
+        nanos = TimeUnit.SECONDS.toNanos(8);
+        commit(10, 900);
+        assertThat(load.isColdAndBusy()).as("under lasting overload").isFalse();
+    }
 
     @Test
     void oneSlowVoteIsNoOverloadButManyAre() {
