@@ -66,6 +66,8 @@ export async function checkBlocks(page, sample, check, screenshots) {
   const { status, live } = twentyChains(sample);
   await page.route('**/api/status', route => route.fulfill({ json: status }));
   await page.route('**/api/live', route => route.fulfill({ json: live }));
+  const week = { chains: [], incidents: [], unreachable: [] };
+  await page.route('**/api/missed', route => route.fulfill({ json: week }));
   await page.setViewportSize({ width: 1100, height: SCREEN });
   await page.emulateMedia({ colorScheme: 'light' });
   const strip = id => page.getByRole('img', { name: ` of ${id}: ` });

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { launchBrowser } from '../browser.mjs';
 import { checkBlocks } from './page-blocks.mjs';
+import { checkWeek } from './page-week.mjs';
 
 const [place, screenshots] = process.argv.slice(2).map(path => resolve(path));
 
@@ -143,6 +144,10 @@ try {
     await shows('#chains .blocks', /^No blocks seen$/);
     return !(await page.locator('.strip').isVisible());
   });
+  await check('calls the week of a chain without RPC unknown', async () => {
+    await shows('#tiles button', /demo-1.*unknown: no RPC/);
+    return shows('#no-incidents', /unknown whether any was missed/);
+  });
   await check('shows the link that the node asks on', () => shows('#links tr', /admitted/));
   await check('draws the latency', async () => {
     await shows('#latency-text', /Last minute: [\d,]+ requests, the slowest/);
@@ -202,6 +207,7 @@ try {
     return (await page.locator('#chains tbody th').count()) === 1;
   });
   await checkBlocks(page, sample, check, screenshots);
+  await checkWeek(page, sample, check, screenshots);
   await check('no errors in the console, and no requests elsewhere', async () => {
     complaints.forEach(complaint => console.log(`    ${complaint}`));
     return complaints.length === 0;

@@ -30,6 +30,7 @@ var phases = map[string]func(*fleet){
 	"overload":      (*fleet).overload,
 	"failover":      (*fleet).failover,
 	"second-signer": (*fleet).secondSigner,
+	"showcase":      (*fleet).showcase,
 }
 
 // What the nodes have seen during one measurement.
@@ -97,6 +98,9 @@ func run(chosen []string) bool {
 		f.chains = append(f.chains, newChain(i, &f.tally))
 	}
 	f.start()
+	if slices.Contains(chosen, "showcase") {
+		f.prepareShowcase()
+	}
 	f.add(f.chains)
 	for _, c := range f.chains {
 		c.listen()

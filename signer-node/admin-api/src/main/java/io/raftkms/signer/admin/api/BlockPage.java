@@ -31,6 +31,15 @@ public record BlockPage(String chainId, long from, String marks, long timeMs, Li
         return height < from || height > to() ? BlockMark.NOT_SEEN : BlockMark.of(marks.charAt((int) (height - from)));
     }
 
+    public long count(BlockMark mark) {
+        char symbol = mark.symbol();
+        long count = 0;
+        for (int at = 0; at < marks.length(); at++) {
+            count += marks.charAt(at) == symbol ? 1 : 0;
+        }
+        return count;
+    }
+
     public boolean touches(List<HeightRange> ranges) {
         return ranges.stream().anyMatch(range -> from <= range.to() && range.from() <= to());
     }

@@ -34,6 +34,11 @@ public final class AdminClient implements AutoCloseable {
         return get(route.path(), route.reply());
     }
 
+    /** As {@link #get(AdminRoute)}, for reports that may take longer. */
+    public <R> R get(AdminRoute<Void, R> route, Duration limit) {
+        return call("GET", route.path(), new byte[0], route.reply(), limit);
+    }
+
     /** Runs a command; fails as {@link #get(AdminRoute)} does. */
     public <Q, R> R call(AdminRoute<Q, R> route, Q request) {
         return post(route.path(), request, route.reply());

@@ -74,6 +74,7 @@ import io.raftkms.signer.admin.api.TransferReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.api.UpgradeReport;
 import io.raftkms.signer.admin.api.UpgradeRequest;
+import io.raftkms.signer.admin.api.WeekReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MembersReport;
@@ -119,6 +120,10 @@ public record AdminRoute<Q, R>(
     /** For the web UI. */
     public static final AdminRoute<Void, LiveReport> LIVE =
             report("/api/live", LiveReport.class, Served.SOCKET_AND_HTTP);
+
+    /** The first answer after a member's start can take some seconds. */
+    public static final AdminRoute<Void, WeekReport> WEEK =
+            report("/api/missed", WeekReport.class, Served.SOCKET_AND_HTTP);
 
     public static final AdminRoute<Void, LedgerReport> STATE = report("/v1/state", LedgerReport.class, Served.SOCKET);
 
@@ -300,6 +305,7 @@ public record AdminRoute<Q, R>(
             STATUS,
             MEMBERS,
             LIVE,
+            WEEK,
             STATE,
             PHASES,
             ANSWERS,

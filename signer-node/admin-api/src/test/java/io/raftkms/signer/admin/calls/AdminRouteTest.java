@@ -14,6 +14,7 @@ class AdminRouteTest {
                 GET /api/status Void ClusterReport SOCKET_AND_HTTP NOBODY
                 POST /v1/members ChainSelection MembersReport SOCKET NOBODY
                 GET /api/live Void LiveReport SOCKET_AND_HTTP NOBODY
+                GET /api/missed Void WeekReport SOCKET_AND_HTTP NOBODY
                 GET /v1/state Void LedgerReport SOCKET NOBODY
                 GET /v1/phases Void PhaseTotals SOCKET NOBODY
                 GET /v1/answers Void AnswersReport SOCKET NOBODY

@@ -7,7 +7,10 @@ import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.MissedRequest;
+import io.raftkms.signer.admin.api.RecordState;
+import io.raftkms.signer.admin.api.WeekReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.RecordStates;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.config.Configuration;
@@ -17,6 +20,8 @@ import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -29,28 +34,39 @@ import picocli.CommandLine.Parameters;
 @NullMarked
 @Command(
         name = "missed",
-        description = "List the missed blocks and lost proposals of the last week, each with its cause.",
+        description = {
+            "List the missed blocks and lost proposals of the last week, each with its cause.",
+            "Without a chain, list the incidents of all chains, the newest first."
+        },
         exitCodeList = {
             ExitHelp.OK + "the record is shown, whatever it contains",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.NOT_RUNNING
         })
-public final class ChainMissedCommand extends MemberCommand<MissedReport> {
+public final class ChainMissedCommand extends MemberCommand<Record> {
     /** The member may have to fetch a week from the others. */
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    @Parameters(paramLabel = "ID", description = "The chain id.")
-    private String id = "";
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "The chain id. Default: all chains.")
+    private @Nullable String id;
 
     @Option(
             names = "--height",
             paramLabel = "N",
-            description = "Show only this block, with its connections and requests.")
+            description = "Show only this block of the chain, with its connections and requests.")
     private @Nullable Long height;
 
     ChainMissedCommand(Environment environment) {
         super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        if (height != null && id == null) {
+            throw new CommandException(MessageCode.USAGE, "--height needs a chain id");
+        }
+        return super.call();
     }
 
     @Override
@@ -61,18 +77,47 @@ public final class ChainMissedCommand extends MemberCommand<MissedReport> {
     }
 
     @Override
-    protected MissedReport ask(MemberConnection connection) {
+    protected Record ask(MemberConnection connection) {
+        if (id == null) {
+            return connection.get(AdminRoute.WEEK, LIMIT);
+        }
         MissedReport report = connection.call(AdminRoute.MISSED, new MissedRequest(id, height), LIMIT);
         if (!report.watched() && report.voted() + report.missed() + report.outside() == 0) {
             // Fails if the cluster has no such chain.
             ChainView.show(connection, id);
         }
-        return report;
+        RecordState.Newest newest = report.newest();
+        return report.with(connection.status().chains().stream()
+                .filter(chain -> chain.chainId().equals(id))
+                .findFirst()
+                .map(chain -> RecordStates.of(chain, report.watched(), newest))
+                .orElseGet(() ->
+                        new RecordState(RecordState.INACTIVE, newest == null ? null : newest.ageMs(), null, null)));
     }
 
     @Override
-    protected void print(MissedReport report, PrintWriter out) {
+    protected void print(Record report, PrintWriter out) {
+        if (report instanceof WeekReport week) {
+            printLines(MissedText.week(week), out);
+        } else {
+            printChain((MissedReport) report, out);
+        }
+    }
+
+    private void printChain(MissedReport report, PrintWriter out) {
+        RecordState record = Objects.requireNonNull(report.record());
+        List<String> trouble = MissedText.trouble(report.chainId(), record);
+        if (record.stopped()) {
+            printLines(trouble, out);
+            out.println();
+        }
         out.println(id + ": " + summary(report));
+        if (!record.stopped()) {
+            Optional.ofNullable(record.ageMs())
+                    .ifPresent(ms ->
+                            out.println("The newest recorded block is from " + MissedText.duration(ms) + " ago."));
+            printLines(trouble, out);
+        }
         if (!report.rows().isEmpty()) {
             Table table = new Table("%-6s  %-4s  %-4s  %-5s  %s", "BLOCKS", "WHAT", "TIME", "CAUSE", "OBSERVED");
             report.rows()
@@ -88,7 +133,7 @@ public final class ChainMissedCommand extends MemberCommand<MissedReport> {
         if (!report.watched()) {
             out.println("This member has no RPC for the chain, so it records no new blocks.");
         }
-        report.unreachable().forEach(member -> out.println("The record of member " + member + " could not be read."));
+        report.unreachable().forEach(member -> out.println(MissedText.unreachable(member)));
     }
 
     private String summary(MissedReport report) {
@@ -132,26 +177,32 @@ public final class ChainMissedCommand extends MemberCommand<MissedReport> {
             return;
         }
         Table table = new Table(
-                "%-7s  %-5s  %-4s  %-7s  %-7s  %-4s  %s",
-                "REQUEST", "ROUND", "FROM", "ARRIVED", "DELAYED", "TOOK", "ANSWER");
+                "%-7s  %-5s  %-4s  %-7s  %-7s  %-7s  %s",
+                "REQUEST", "ROUND", "FROM", "ARRIVED", "NETWORK", "CLUSTER", "ANSWER");
         seen.requests()
                 .forEach(one -> table.row(
                         one.step(),
                         one.round(),
                         one.link(),
                         (one.arrivedMs() > 0 ? "+" : "") + one.arrivedMs() + " ms",
-                        one.delayedMs() + " ms",
+                        one.delayedMs() == 0 ? "-" : one.delayedMs() + " ms",
                         one.tookMs() + " ms",
                         one.answer()));
         print(table, out);
-        out.println(
-                "ARRIVED counts from when the precommit was due. DELAYED is extra time between the node and the member.");
+        out.println();
+        out.println("ARRIVED  when it reached the relay or member, counted from the precommit's due time");
+        out.println("NETWORK  the time between the relay and the member, where it was measured");
+        out.println("CLUSTER  the time that the cluster took to answer");
+    }
+
+    private static void print(Table table, PrintWriter out) {
+        out.println();
+        printLines(table.lines(), out);
     }
 
     /** Other members have written these texts. */
-    private static void print(Table table, PrintWriter out) {
-        out.println();
-        table.lines().forEach(line -> out.println(line.replaceAll("\\p{C}", "?")));
+    private static void printLines(List<String> lines, PrintWriter out) {
+        lines.forEach(line -> out.println(line.replaceAll("\\p{C}", "?")));
     }
 
     private static String word(@Nullable Boolean connected) {

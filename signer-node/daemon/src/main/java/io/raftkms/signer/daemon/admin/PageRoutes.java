@@ -52,6 +52,8 @@ public final class PageRoutes implements RouteGroup {
             new PageFile("/page/tables.js", "page/tables.js", SCRIPT),
             new PageFile("/page/problems.js", "page/problems.js", SCRIPT),
             new PageFile("/page/blocks.js", "page/blocks.js", SCRIPT),
+            new PageFile("/page/week.js", "page/week.js", SCRIPT),
+            new PageFile("/page/incidents.js", "page/incidents.js", SCRIPT),
             new PageFile("/page/latency.js", "page/latency.js", SCRIPT),
             new PageFile("/page/leaders.js", "page/leaders.js", SCRIPT),
             new PageFile("/page/reports.js", "page/reports.js", SCRIPT),

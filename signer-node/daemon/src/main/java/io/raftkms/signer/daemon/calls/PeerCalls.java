@@ -19,6 +19,7 @@ import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -34,9 +35,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -105,6 +108,8 @@ import java.util.concurrent.CompletableFuture;
  *     member<td><td>{@code MemberObserver}
  * <tr><td>{@link #PAGES}<td>{@code "block-pages "}<td>{@link AskedPages}<td>{@link Pages}<td>any member<td>
  *     <td>{@code SharedRecord}
+ * <tr><td>{@link #STRETCHES}<td>{@code "block-sums "}<td>{@link AskedStretches}<td>{@link Stretches}<td>any member<td>
+ *     <td>{@code SharedWeek}
  * <tr><td>{@link #STORE_PAGE}<td>{@code "store-page "}<td>{@link BlockPage}<td>the text {@code stored}<td>a voter with
  *     keys<td>nothing<td>{@code SharedRecord}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
@@ -261,6 +266,14 @@ public final class PeerCalls {
             Right.anyMember(),
             new Pages(null));
 
+    public static final PeerCall<AskedStretches, Stretches> STRETCHES = new PeerCall<>(
+            "sums of blocks",
+            Marker.beforeBody("block-sums "),
+            jsonObject(AskedStretches.class),
+            json(Stretches.class),
+            Right.anyMember(),
+            new Stretches(List.of()));
+
     /** The reply says whether the member takes pages from the caller. */
     public static final PeerCall<BlockPage, Boolean> STORE_PAGE = new PeerCall<>(
             "new page of blocks",
@@ -301,6 +314,7 @@ public final class PeerCalls {
             JOURNAL,
             OBSERVATIONS,
             PAGES,
+            STRETCHES,
             STORE_PAGE,
             COMMAND);
 
@@ -417,6 +431,35 @@ public final class PeerCalls {
     public record Pages(List<BlockPage> pages) {
         public Pages {
             pages = pages == null ? null : List.copyOf(pages);
+        }
+    }
+
+    /** @param gaps by chain id */
+    public record AskedStretches(Map<String, List<Stretch.Gap>> gaps) {
+        public AskedStretches {
+            gaps = new TreeMap<>(gaps);
+            gaps.replaceAll((chainId, some) -> List.copyOf(some));
+        }
+    }
+
+    /** @param filled for some of the asked chains; null from older programs */
+    public record Stretches(List<Filled> filled) {
+        public Stretches {
+            filled = filled == null ? null : List.copyOf(filled);
+        }
+    }
+
+    /**
+     * What a member has in the gaps of one chain.
+     *
+     * @param unstored the leader's newest blocks, whose causes can still change
+     * @param complete false if further stretches did not fit into the reply
+     */
+    public record Filled(String chainId, List<Stretch> stretches, List<BlockPage> unstored, boolean complete) {
+        public Filled {
+            Objects.requireNonNull(chainId);
+            stretches = List.copyOf(stretches);
+            unstored = List.copyOf(unstored);
         }
     }
 

@@ -164,6 +164,7 @@ final class AdminSide {
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),
                 fileChains,
                 new MissedRoutes(parts.chains().missed()),
+                new MissedRoutes.Week(parts.chains().missed(), view),
                 new LeadershipCommands(member, view, parts.health().drain()),
                 links.drills().routes(view),
                 new PageRoutes(member, status.answers()),

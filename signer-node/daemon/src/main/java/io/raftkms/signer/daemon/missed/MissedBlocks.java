@@ -11,6 +11,8 @@ import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.MissedRequest;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.WeekReport;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.ChainTasks;
@@ -38,6 +40,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,6 +62,8 @@ public final class MissedBlocks {
     private final MemberObserver observer;
     private final LongSupplier nanoTime;
     private final SharedRecord shared;
+    private final SharedWeek week;
+    private final WeekReports weekReports;
     private final MissAnnouncements announcements;
     private final ThreadPoolExecutor disk = new ThreadPoolExecutor(
             1,
@@ -90,12 +95,16 @@ public final class MissedBlocks {
         this.nanoTime = nanoTime;
         this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
         this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
+        this.week = new SharedWeek(member, files, shared, this::recent, nanoTime);
+        this.weekReports =
+                new WeekReports(week, id -> !readers.sources(id).isEmpty(), files.clock(), nanoTime, threads);
         this.announcements = new MissAnnouncements(metrics);
     }
 
     /** Answers the other members, until the result is closed. */
     public AutoCloseable serve(PeerDispatcher calls) {
         shared.serve(calls);
+        week.serve(calls);
         calls.serve(
                 PeerCalls.OBSERVATIONS,
                 (caller, question) -> CompletableFuture.supplyAsync(() -> observer.answer(question), threads));
@@ -109,6 +118,7 @@ public final class MissedBlocks {
     public void check() {
         Leadership now = member.leadership();
         Set<String> watched = commits.watched();
+        weekReports.readAhead(watched);
         counted.retainAll(watched);
         watched.stream().filter(counted::add).forEach(announcements::show);
         recorders.keySet().retainAll(now.ready() && now.term() == term ? watched : Set.of());
@@ -146,6 +156,11 @@ public final class MissedBlocks {
                 .orElse(BlockRecord.EMPTY);
     }
 
+    /** @param status names the chains and their present problems */
+    public CompletableFuture<WeekReport> week(Supplier<CompletableFuture<ClusterReport>> status) {
+        return weekReports.report(status);
+    }
+
     public CompletableFuture<MissedReport> report(MissedRequest request) {
         String chainId = request.chainId();
         Optional<HeightRange> asked =
@@ -164,7 +179,9 @@ public final class MissedBlocks {
                             record.count(BlockMark.MISSED::equals),
                             record.count(BlockMark.OUTSIDE::equals),
                             heights.map(record::rows).orElse(List.of()),
-                            all.unreachable());
+                            all.unreachable(),
+                            weekReports.newest(asked.isPresent() ? shared.latest(chainId) : record),
+                            null);
                 },
                 threads);
     }

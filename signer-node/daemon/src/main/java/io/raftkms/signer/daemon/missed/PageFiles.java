@@ -4,9 +4,12 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.io.Json;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -15,14 +18,22 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,16 +56,30 @@ public final class PageFiles {
     /** The Raft log is on the same disk, and needs the last free space. */
     private static final long RESERVED_BYTES = 256 << 20;
 
+    private static final long LONGEST_REST_NANOS = 20_000_000;
+    private static final String MARKS = ",\"marks\":\"";
+    private static final String TIME = "\",\"time_ms\":";
+    private static final String NO_MISSES = ",\"misses\":[]}";
     private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
     private static final Logger LOG = LoggerFactory.getLogger(PageFiles.class);
 
     private final Path directory;
     private final Clock clock;
     private final Set<String> failing = new HashSet<>();
+    private final Map<Path, Extent> extents = new ConcurrentHashMap<>();
+
+    /** The times of the pages in the first bytes of a file. */
+    private record Extent(long bytes, long earliestMs, long latestMs) {
+        static final Extent NONE = new Extent(0, Long.MAX_VALUE, Long.MIN_VALUE);
+    }
 
     public PageFiles(Path directory, Clock clock) {
         this.directory = directory;
         this.clock = clock;
+    }
+
+    Clock clock() {
+        return clock;
     }
 
     /** A page that cannot be stored is dropped. Its heights then come from another member, or count as not seen. */
@@ -97,6 +122,7 @@ public final class PageFiles {
         for (Path day : newestDaysFirst().stream().skip(DAYS - 1).toList()) {
             for (Path file : list(day)) {
                 Files.delete(file);
+                extents.remove(file);
             }
             Files.delete(day);
         }
@@ -123,6 +149,121 @@ public final class PageFiles {
                     end = at;
                 }
             }
+        }
+    }
+
+    /**
+     * Offers the pages that were stored since the last call, a day at a time, the oldest day first.
+     *
+     * @param read how many bytes of each file the reader has had; this call updates it
+     */
+    void readNew(String chainId, Map<Path, Long> read, Consumer<List<BlockPage>> reader) throws IOException {
+        List<Path> files = files(chainId, day -> true);
+        read.keySet().retainAll(files);
+        for (Path file : files) {
+            read.put(file, readFrom(file, read.getOrDefault(file, 0L), chainId, reader));
+        }
+    }
+
+    /** Offers at least the pages in these gaps, the oldest day first. Skips what an earlier call has found to be elsewhere. */
+    void readGaps(String chainId, List<Stretch.Gap> gaps, Consumer<List<BlockPage>> reader) throws IOException {
+        for (Path file : files(chainId, day -> mayHave(day, gaps))) {
+            Extent known = extents.getOrDefault(file, Extent.NONE);
+            boolean needed = gaps.stream().anyMatch(gap -> gap.touches(known.earliestMs(), known.latestMs()));
+            LongSummaryStatistics times = new LongSummaryStatistics();
+            long bytes = readFrom(file, needed ? 0 : known.bytes(), chainId, pages -> {
+                pages.forEach(page -> times.accept(page.timeMs()));
+                reader.accept(pages);
+            });
+            if (bytes > 0) {
+                extents.put(
+                        file,
+                        new Extent(
+                                bytes,
+                                Math.min(known.earliestMs(), times.getMin()),
+                                Math.max(known.latestMs(), times.getMax())));
+            }
+        }
+    }
+
+    /** Allows for a chain's clock that is an hour ahead, and for blocks that were read half a day late. */
+    private static boolean mayHave(Path day, List<Stretch.Gap> gaps) {
+        try {
+            long ms = Duration.ofDays(
+                            LocalDate.parse(String.valueOf(day.getFileName())).toEpochDay())
+                    .toMillis();
+            return gaps.stream()
+                    .anyMatch(gap -> gap.touches(
+                            ms - Duration.ofHours(12).toMillis(),
+                            ms + Duration.ofHours(25).toMillis()));
+        } catch (DateTimeException noDate) {
+            return false;
+        }
+    }
+
+    /** The oldest first. */
+    private List<Path> files(String chainId, Predicate<Path> days) throws IOException {
+        return newestDaysFirst().stream()
+                .filter(days)
+                .sorted()
+                .map(day -> file(day, chainId))
+                .toList();
+    }
+
+    /** Returns where to continue. Rests afterwards, which leaves the processor to the votes. */
+    private long readFrom(Path file, long offset, String chainId, Consumer<List<BlockPage>> reader) throws IOException {
+        long size = Math.min(MOST_BYTES, file.toFile().length());
+        if (size == offset || size == 0) {
+            return size;
+        }
+        long began = System.nanoTime();
+        // A file that has shrunk was deleted and begun again.
+        long position = size < offset ? 0 : offset;
+        long next = position;
+        String start = "{\"chain_id\":" + Json.LENIENT.writeValueAsString(chainId) + ",\"from\":";
+        List<BlockPage> pages = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(position);
+            // In this encoding, each byte is one character.
+            BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1));
+            for (String line; position < size && (line = lines.readLine()) != null; position++) {
+                Optional<BlockPage> page = parseUneventful(line, start, chainId);
+                if (page.isEmpty() && !line.isEmpty()) {
+                    page = parse(line.getBytes(StandardCharsets.ISO_8859_1)).map(BlockPage::withoutDetails);
+                }
+                page.ifPresent(pages::add);
+                // A last line that cannot be read may still be being written.
+                next = page.isPresent() ? position + line.length() : position;
+                position += line.length();
+            }
+        }
+        // One absurd time from a node would make all later pages look old.
+        long latestMs = clock.millis() + Duration.ofDays(1).toMillis();
+        pages.removeIf(page -> page.timeMs() > latestMs);
+        reader.accept(pages);
+        LockSupport.parkNanos(Math.min(LONGEST_REST_NANOS, (System.nanoTime() - began) / 4));
+        return next;
+    }
+
+    /** A shortcut for a page without misses, exactly as it is written here. A week of 80 chains has nearly two million. */
+    private static Optional<BlockPage> parseUneventful(String line, String start, String chainId) {
+        int marks = line.indexOf(',', start.length());
+        int time = line.indexOf('"', marks + MARKS.length());
+        if (!line.endsWith(NO_MISSES)
+                || !line.startsWith(start)
+                || !line.startsWith(MARKS, marks)
+                || !line.startsWith(TIME, time)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new BlockPage(
+                    chainId,
+                    Long.parseLong(line, start.length(), marks, 10),
+                    line.substring(marks + MARKS.length(), time),
+                    Long.parseLong(line, time + TIME.length(), line.length() - NO_MISSES.length(), 10),
+                    List.of()));
+        } catch (IllegalArgumentException otherForm) {
+            return Optional.empty();
         }
     }
 

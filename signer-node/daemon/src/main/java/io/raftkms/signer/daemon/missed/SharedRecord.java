@@ -6,6 +6,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import java.io.IOException;
@@ -137,6 +138,20 @@ final class SharedRecord {
         return new Collected(record.within(range), unreachable);
     }
 
+    /** One reply with the newest pages in these closed gaps. Waits for it, and is empty if there is none. */
+    Optional<List<BlockPage>> inGaps(MemberId other, String chainId, List<Stretch.Gap> gaps) {
+        List<HeightRange> heights =
+                gaps.stream().map(gap -> new HeightRange(gap.from(), gap.to())).toList();
+        long blocks = gaps.stream().mapToLong(gap -> gap.to() - gap.from() + 1).sum();
+        return ask(other, new PeerCalls.AskedPages(chainId, heights, blocks, false))
+                .join();
+    }
+
+    /** Whether a member may have left pages out of this reply. */
+    static boolean isFull(List<BlockPage> reply) {
+        return AdminJson.bytes(reply).length >= REPLY_BYTES;
+    }
+
     private CompletableFuture<Optional<List<BlockPage>>> ask(MemberId other, PeerCalls.AskedPages question) {
         return PeerCalls.PAGES
                 .ask(member, other, question, ANSWER)
@@ -152,7 +167,7 @@ final class SharedRecord {
                 BlockPage sent = question.details() ? page : page.withoutDetails();
                 found.add(sent);
                 blocks.addAndGet(sent.marks().length());
-                bytes.addAndGet(AdminJson.bytes(sent).length);
+                bytes.addAndGet(mostBytes == Long.MAX_VALUE ? 0 : AdminJson.bytes(sent).length);
             }
             return blocks.get() < question.blocks() && bytes.get() < mostBytes;
         };

@@ -17,6 +17,7 @@ import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -102,6 +103,11 @@ class PeerCallsTest {
                         "journal {\"run\":1,\"now_ms\":2,\"next\":3,\"requests\":{},\"delays\":[],\"admitted\":[\"c-1\"]}");
         assertThat(sent(PeerCalls.OBSERVATIONS, new Observations.Question("c-1", 7, 8L)))
                 .isEqualToIgnoringWhitespace("observations {\"chain_id\":\"c-1\",\"from_height\":7,\"known_ms\":8}");
+        assertThat(sent(
+                        PeerCalls.STRETCHES,
+                        new PeerCalls.AskedStretches(Map.of("c-1", List.of(new Stretch.Gap(1, 2, 3, 4))))))
+                .isEqualToIgnoringWhitespace(
+                        "block-sums {\"gaps\":{\"c-1\":[{\"from\":1,\"to\":2,\"after_ms\":3,\"until_ms\":4}]}}");
         assertThat(sent(PeerCalls.PAGES, new PeerCalls.AskedPages("c-1", List.of(new HeightRange(1, 2)), 3, true)))
                 .isEqualToIgnoringWhitespace(
                         "block-pages {\"chain_id\":\"c-1\",\"heights\":[{\"from\":1,\"to\":2}],\"blocks\":3,\"details\":true}");

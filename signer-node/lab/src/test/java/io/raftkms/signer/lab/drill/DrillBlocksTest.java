@@ -47,7 +47,8 @@ class DrillBlocksTest {
 
     @Test
     void doesNotWaitWithoutRpcOrForAnOlderMember() {
-        assertThat(count(() -> Optional.of(new MissedReport("chain", false, null, 0, 0, 0, List.of(), List.of()))))
+        assertThat(count(() ->
+                        Optional.of(new MissedReport("chain", false, null, 0, 0, 0, List.of(), List.of(), null, null))))
                 .isEqualTo(new DrillBlocks.Count("chain", false, 100, 110, null));
         assertThat(count(Optional::empty)).isEqualTo(new DrillBlocks.Count("chain", null, 100, 110, null));
         assertThat(seconds).isZero();
@@ -62,8 +63,8 @@ class DrillBlocksTest {
     }
 
     private static Optional<MissedReport> recorded(long from, long to, Miss... rows) {
-        return Optional.of(
-                new MissedReport("chain", true, new HeightRange(from, to), 0, 0, 0, List.of(rows), List.of()));
+        return Optional.of(new MissedReport(
+                "chain", true, new HeightRange(from, to), 0, 0, 0, List.of(rows), List.of(), null, null));
     }
 
     private static Miss miss(String kind, long from, long to) {

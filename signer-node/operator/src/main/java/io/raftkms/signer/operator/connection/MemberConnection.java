@@ -89,6 +89,11 @@ public final class MemberConnection implements AutoCloseable {
         return asked(() -> client.get(route));
     }
 
+    /** Asks for a report that may take this long. */
+    public <T> T get(AdminRoute<Void, T> route, Duration limit) {
+        return asked(() -> client.get(route, limit));
+    }
+
     private <T> T asked(Supplier<T> question) {
         try {
             return answered(question);

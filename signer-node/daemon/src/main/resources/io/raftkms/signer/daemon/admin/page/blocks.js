@@ -27,7 +27,7 @@ const CAUSES = new Map([
 ]);
 
 /** @param {string} word */
-function causeName(word) {
+export function causeName(word) {
   return CAUSES.get(word) ?? 'unknown';
 }
 

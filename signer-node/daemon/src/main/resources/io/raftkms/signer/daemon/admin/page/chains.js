@@ -1,14 +1,22 @@
 import { attendance, showBlocks, showLegend } from './blocks.js';
 import { children, fillTable, find, write } from './dom.js';
+import { showIncidents } from './incidents.js';
 import { duration, NONE, number } from './text.js';
+import { showTiles } from './week.js';
 
 /** More chains than this get a filter, and the rest of the table is folded. */
 const FEW = 12;
 
-/** The table of chains, each with its blocks. The member has sorted it: chains that need an operator come first. */
+/**
+ * All that the filter or a chosen chain limits: the weeks, the incidents, and the table of chains with their blocks. The
+ * member has sorted the chains: those that need an operator come first.
+ */
 export class ChainTable {
   #filter = /** @type {HTMLInputElement} */ (find('#filter'));
   #unfolded = false;
+  #allIncidents = false;
+  #chosen = /** @type {string | null} */ (null);
+  #week = /** @type {import('./reports.js').Week | null} */ (null);
   #draw = () => {};
   #shown;
 
@@ -20,6 +28,28 @@ export class ChainTable {
       this.#unfolded = !this.#unfolded;
       this.#draw();
     });
+    find('#all-incidents').addEventListener('click', () => {
+      this.#allIncidents = !this.#allIncidents;
+      this.#draw();
+    });
+    find('#tiles').addEventListener('click', event => {
+      const id = /** @type {Element} */ (event.target).closest('button')?.dataset.chain ?? null;
+      this.#chosen = id === this.#chosen ? null : id;
+      this.#draw();
+      if (this.#chosen !== null) {
+        find('#history').scrollIntoView({ block: 'nearest' });
+      }
+    });
+    find('#all-chains').addEventListener('click', () => {
+      this.#chosen = null;
+      this.#draw();
+    });
+  }
+
+  /** @param {import('./reports.js').Week} week */
+  showWeek(week) {
+    this.#week = week;
+    this.#draw();
   }
 
   /**
@@ -29,12 +59,20 @@ export class ChainTable {
   show(status, live) {
     this.#draw = () => {
       const wanted = this.#filter.value.trim().toLowerCase();
-      const matching = status.chains.filter(chain =>
+      const found = status.chains.filter(chain =>
         [chain.chain_id, chain.label, ...chain.nodes, ...addresses(chain)].some(text =>
           text.toLowerCase().includes(wanted),
         ),
       );
       const listed = new Set(status.overview.problems.map(problem => problem.chain_id));
+      const chosen = found.find(chain => chain.chain_id === this.#chosen);
+      const matching = chosen === undefined ? found : [chosen];
+      showTiles(found, this.#week, this.#chosen, chain => shade(chain, listed.has(chain.chain_id)));
+      showIncidents(this.#week, new Set(matching.map(chain => chain.chain_id)), this.#allIncidents);
+      write(find('#incidents-title'), chosen === undefined ? 'Incidents' : `Incidents of ${chosen.chain_id}`);
+      find('#all-chains').hidden = chosen === undefined;
+      find('#week').hidden = status.chains.length === 0;
+      find('#history').hidden = matching.length === 0;
       const strips = new Map(live.blocks.map(strip => [strip.chain_id, strip]));
       // Neither a prepared chain that is a problem, nor a signing chain that misses blocks, may be folded away.
       const urgency = (/** @type {import('./reports.js').Chain} */ { chain_id: id }) =>
@@ -74,7 +112,7 @@ function row(chain, live, strip, listed) {
   const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
   return [
     chain.chain_id,
-    { text: chain.label, shade: chain.signs && !chain.code ? 'good' : chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad' },
+    { text: chain.label, shade: shade(chain, listed) },
     chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
     missed(chain, strip),
     chain.position ?? NONE,
@@ -83,6 +121,18 @@ function row(chain, live, strip, listed) {
       number(counts.reduce((sum, one) => sum + one[kind], 0)),
     ),
   ];
+}
+
+/**
+ * @param {import('./reports.js').Chain} chain
+ * @param {boolean} listed whether the chain is among the problems
+ * @returns {import('./dom.js').Shade}
+ */
+function shade(chain, listed) {
+  if (chain.signs && !chain.code) {
+    return 'good';
+  }
+  return chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad';
 }
 
 /**

@@ -3,13 +3,15 @@ import { find, write } from './dom.js';
 import { LatencyPlot } from './latency.js';
 import { showLeaders } from './leaders.js';
 import { showProblems } from './problems.js';
-import { askMember } from './reports.js';
+import { askMember, askWeek } from './reports.js';
 import { showLinks, showMembers, showTolerance } from './tables.js';
 import { clock } from './text.js';
+import { showRecord } from './week.js';
 
 /** The page of the cluster: asks the member that serves it again and again, and shows what it answers. */
 
 const PAUSE_MS = 2000;
+const WEEK_PAUSE_MS = 15_000;
 const SHADES = /** @type {const} */ ({ OK: 'good', DEGRADED: 'warn', DOWN: 'bad' });
 
 const chains = new ChainTable(showLinks);
@@ -17,6 +19,15 @@ const latency = new LatencyPlot(find('#latency'));
 
 /** When the member answered last; null before its first answer. */
 let answeredAt = /** @type {number | null} */ (null);
+
+/** The last week that the member has sent and when, and the last question for it with the chains' states at that time. */
+const past = {
+  week: /** @type {import('./reports.js').Week | null} */ (null),
+  sentAt: 0,
+  asking: false,
+  askedAt: 0,
+  states: '',
+};
 
 /**
  * @param {import('./reports.js').Status} status
@@ -49,6 +60,8 @@ function showSilence() {
   explain(null, null);
   write(find('#health'), '');
   document.title = 'UNKNOWN raftkms';
+  showOldRecord();
+  past.states = '';
 }
 
 /**
@@ -74,11 +87,41 @@ function explain(cause, next) {
   find('#next').hidden = next === null;
 }
 
+/**
+ * The week changes slowly, so it is renewed early only if a chain's state has changed. The status never waits for it.
+ *
+ * @param {import('./reports.js').Status} status
+ */
+async function lookBack(status) {
+  const states = status.chains.map(chain => chain.state).join();
+  if (past.asking || (states === past.states && performance.now() - past.askedAt < WEEK_PAUSE_MS)) {
+    return;
+  }
+  Object.assign(past, { asking: true, askedAt: performance.now(), states });
+  try {
+    past.week = await askWeek();
+    past.sentAt = Date.now();
+    chains.showWeek(past.week);
+    showRecord(past.week, '');
+  } catch (failure) {
+    console.warn(failure);
+    showOldRecord();
+  } finally {
+    past.asking = false;
+  }
+}
+
+function showOldRecord() {
+  const since = past.week === null ? '' : ` since ${clock(Date.now() - past.sentAt)}`;
+  showRecord(past.week, `This member has not sent its record${since}.`);
+}
+
 async function look() {
   try {
     const [status, live] = await askMember();
     answeredAt = Date.now();
     show(status, live);
+    lookBack(status);
   } catch (failure) {
     console.warn(failure);
     showSilence();

@@ -1,6 +1,6 @@
 /**
  * What a member reports. Names and meanings are those of the Java records ClusterReport, ChainStatus,
- * Overview, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport, LiveReport and BlockStrip.
+ * Overview, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport, LiveReport, BlockStrip and WeekReport.
  *
  * @typedef {{height: number, round: number, step: string}} Mark
  * @typedef {{chain_id: string, public_key: string, address: string, mark: Mark, state: string,
@@ -38,17 +38,28 @@
  * @typedef {{chain_id: string, height: number, marks: string, age_ms: number, causes?: Record<number, string>}} Strip
  * @typedef {{period_ms: number, late_ms: number, members: LiveMember[], leaders: LeaderChange[],
  *     blocks: Strip[]}} Live
+ *
+ * @typedef {{state: string, age_ms: number | null, problem: string | null}} RecordState
+ * @typedef {{voted: number[], missed: number[], outside: number[], not_seen: number[]}} Periods
+ * @typedef {{chain_id: string, record: RecordState, since: string | null, voted: number, missed: number,
+ *     not_seen: number, periods: Periods}} ChainWeek
+ * @typedef {{chain_id: string, from: number, to: number, blocks: number, proposals: number, not_seen: number}} Loss
+ * @typedef {{time: string, duration_ms: number, ongoing: boolean, scattered: boolean, not_seen: number,
+ *     blocks: number, cause: string, explanation: string, chains: Loss[]}} Incident
+ * @typedef {{since: string, period_ms: number, chains: ChainWeek[], incidents: Incident[], unreachable: string[]}} Week
  */
 
 /** A member waits up to a second for the others before it answers. */
 const LIMIT_MS = 5000;
+/** For its first answer, a member reads the files of a week. */
+const WEEK_LIMIT_MS = 60_000;
 
 /**
  * @param {string} path
  * @returns {Promise<any>}
  */
-async function ask(path) {
-  const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(LIMIT_MS) });
+async function ask(path, limitMs = LIMIT_MS) {
+  const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(limitMs) });
   if (!answer.ok) {
     throw new Error(`${path} returned status ${answer.status}`);
   }
@@ -60,4 +71,9 @@ export async function askMember() {
   const [status, live] = await Promise.all([ask('api/status'), ask('api/live')]);
   // The member may have been downgraded while this page was open.
   return [status, { blocks: [], ...live }];
+}
+
+/** @returns {Promise<Week>} */
+export function askWeek() {
+  return ask('api/missed', WEEK_LIMIT_MS);
 }

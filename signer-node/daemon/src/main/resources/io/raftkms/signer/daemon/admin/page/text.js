@@ -11,6 +11,13 @@ const DAY = 24 * HOUR;
 const NUMBER = new Intl.NumberFormat('en');
 const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE_AND_TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+const DAY_AND_TIME = new Intl.DateTimeFormat('en-GB', {
+  weekday: 'short',
+  day: 'numeric',
+  month: 'short',
+  hour: '2-digit',
+  minute: '2-digit',
+});
 
 /** @param {number} value */
 export function number(value) {
@@ -44,4 +51,21 @@ export function duration(ms) {
  */
 export function clock(ageMs) {
   return (ageMs < DAY / 2 ? TIME : DATE_AND_TIME).format(Date.now() - ageMs);
+}
+
+/**
+ * "Sat 2 Jan, 11:42", in the reader's time zone.
+ *
+ * @param {number} ms since 1970
+ */
+export function dayAndTime(ms) {
+  return DAY_AND_TIME.format(ms);
+}
+
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+export function counted(count, noun) {
+  return `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,0 +1,53 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.signer.admin.api.RecordState;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Decides from a chain's status whether its record of blocks has stopped. */
+@NullMarked
+public final class RecordStates {
+    /** A block has the time of the votes before it, and is recorded only when the next block has made its commit final. */
+    private static final int BLOCKS_BEHIND = 4;
+
+    private static final long READING_MS = 10_000;
+
+    /** A leader of an older release hands its blocks over up to a minute late. */
+    private static final long UNEXPLAINED_MS = 90_000;
+
+    private RecordStates() {}
+
+    /**
+     * @param hasRpc in the configuration of the asked member; the leader may have RPC even if that member has none
+     * @param newest null if it is unknown
+     */
+    public static RecordState of(ChainStatus chain, boolean hasRpc, RecordState.@Nullable Newest newest) {
+        Long ageMs = newest == null ? null : newest.ageMs();
+        if (!chain.chainState().expected()) {
+            return new RecordState(RecordState.INACTIVE, ageMs, null, null);
+        }
+        String problem = chain.cause();
+        if (problem == null && chain.rpcTrouble() != null) {
+            problem = "RPC cannot be read: " + chain.rpcTrouble();
+        }
+        if (!hasRpc && chain.checkedBlocks() == null && chain.rpcTrouble() == null) {
+            return new RecordState(RecordState.UNWATCHED, ageMs, problem, chain.next());
+        }
+        String state = hasStopped(chain, newest) ? RecordState.STOPPED : RecordState.CURRENT;
+        return new RecordState(state, ageMs, problem, chain.next());
+    }
+
+    private static boolean hasStopped(ChainStatus chain, RecordState.@Nullable Newest newest) {
+        boolean unread = chain.rpcTrouble() != null
+                || chain.chainState() == ChainState.HALTED
+                || (!chain.signs() && chain.checkedBlocks() == null);
+        if (newest == null) {
+            return unread;
+        }
+        long overdueMs = newest.ageMs() - BLOCKS_BEHIND * newest.blockMs();
+        if (unread || chain.chainState() == ChainState.WAITING_FOR_NODE) {
+            return overdueMs > (unread ? 0 : READING_MS);
+        }
+        return !chain.waits() && overdueMs > UNEXPLAINED_MS;
+    }
+}

@@ -1,0 +1,232 @@
+package io.raftkms.signer.daemon.missed;
+
+import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissCause;
+import io.raftkms.signer.admin.api.MissRun;
+import io.raftkms.signer.admin.api.WeekReport;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the losses of all chains into one row for each fault.
+ *
+ * <ol>
+ *   <li>Losses to the cluster or to a relay are one incident while they follow each other closely.
+ *   <li>Other losses are one incident only if they began together. A node that is down for a day does not explain another
+ *       node's restart at noon.
+ *   <li>A fault is not judged alike at every block. So an incident takes in a smaller one within its time, if that is slight or
+ *       has an unknown cause on the same chains, or began together with a fault of several chains. The row still counts each cause.
+ *   <li>If a day has many slight incidents with one cause, they share a row. So do the smallest of too many incidents.
+ * </ol>
+ */
+@NullMarked
+final class Incidents {
+    static final int MOST = 100;
+
+    private static final int SLIGHT_IN_A_DAY = 3;
+    private static final int BY_CHANCE = 4;
+    private static final int EXPLAINED_REASONS = 2;
+    private static final long DAY_MS = 86_400_000;
+    private static final long FARTHEST_MS = MissRun.SLOW_NEAR_MS + ChainWeek.LONGEST_BLOCK_MS;
+
+    /** @param ongoing whether the run may still grow */
+    record Hit(String chainId, MissRun run, boolean ongoing) {}
+
+    private record Day(long number, String kind) {}
+
+    private static final class Group {
+        final List<Hit> hits = new ArrayList<>(1);
+        MissRun sum;
+
+        Group(Hit first) {
+            hits.add(first);
+            sum = first.run();
+        }
+
+        boolean beganWith(MissRun run) {
+            return Math.abs(run.startMs() - sum.startMs()) <= MissRun.NEAR_MS + Math.max(run.blockMs(), sum.blockMs());
+        }
+
+        boolean takes(MissRun run) {
+            return sum.resembles(run)
+                    && (sum.shared() ? run.startMs() - sum.endMs() <= sum.nearMs(run) : beganWith(run));
+        }
+
+        boolean explains(Group smaller) {
+            MissRun run = smaller.sum;
+            long nearMs = MissRun.NEAR_MS + run.blockMs();
+            if (run.startMs() < sum.startMs() - nearMs
+                    || run.endMs() > sum.endMs() + nearMs
+                    || run.notSeen() + sum.notSeen() > 0) {
+                return false;
+            }
+            boolean vague = MissCause.ofWord(run.cause()) == MissCause.UNKNOWN
+                    || (!run.shared()
+                            && smaller.hits.stream().allMatch(hit -> hit.run().slight()));
+            return (vague && chains().containsAll(smaller.chains()))
+                    || (beganWith(run) && run.startMs() <= sum.endMs() && chains().size() > 1);
+        }
+
+        Set<String> chains() {
+            return hits.stream().map(Hit::chainId).collect(Collectors.toSet());
+        }
+
+        /** Among many chains, a few miss a block at the same time by chance. */
+        boolean isSlight(int chains) {
+            return hits.stream().allMatch(hit -> hit.run().slight())
+                    && hits.size() <= (sum.shared() ? 1 : Math.max(BY_CHANCE, chains / 4));
+        }
+
+        Day day() {
+            return new Day(sum.startMs() / DAY_MS, ChainWeek.kind(sum));
+        }
+    }
+
+    private Incidents() {}
+
+    /** The newest first. */
+    static List<WeekReport.Incident> of(List<Hit> hits, int chains) {
+        List<Group> largestFirst = groups(hits);
+        largestFirst.sort(Comparator.comparingLong(group -> -group.sum.size()));
+        List<Group> listed = new ArrayList<>();
+        Map<Day, List<Group>> rest = new LinkedHashMap<>();
+        for (Group group : largestFirst) {
+            boolean scattered = group.sum.scattered();
+            Optional<Group> larger = scattered
+                    ? Optional.empty()
+                    : listed.stream().filter(one -> one.explains(group)).findFirst();
+            if (larger.isPresent()) {
+                larger.get().hits.addAll(group.hits);
+            } else if (!scattered
+                    && !group.isSlight(chains)
+                    && (listed.size() < MOST || group.hits.stream().anyMatch(Hit::ongoing))) {
+                listed.add(group);
+            } else {
+                rest.computeIfAbsent(group.day(), day -> new ArrayList<>()).add(group);
+            }
+        }
+        List<WeekReport.Incident> rows = new ArrayList<>();
+        for (List<Group> day : rest.values()) {
+            // Every validator has a vote left out now and then.
+            boolean usual = day.get(0).sum.cause().equals(MissCause.NOT_INCLUDED.word());
+            if (day.size() > (usual ? 1 : SLIGHT_IN_A_DAY) || day.stream().anyMatch(group -> group.sum.scattered())) {
+                rows.add(row(day.stream().flatMap(group -> group.hits.stream()).toList(), true));
+            } else {
+                listed.addAll(day);
+            }
+        }
+        listed.forEach(group -> rows.add(row(group.hits, false)));
+        rows.sort(Comparator.comparing(WeekReport.Incident::time).reversed());
+        return rows;
+    }
+
+    private static List<Group> groups(List<Hit> hits) {
+        List<Hit> sorted = new ArrayList<>(hits);
+        sorted.sort(Comparator.comparingLong(hit -> hit.run().startMs()));
+        List<Group> all = new ArrayList<>();
+        List<Group> open = new ArrayList<>();
+        for (Hit hit : sorted) {
+            MissRun run = hit.run();
+            if (run.scattered()) {
+                all.add(new Group(hit));
+                continue;
+            }
+            open.removeIf(group -> run.startMs() - group.sum.endMs() > FARTHEST_MS);
+            Group group =
+                    open.stream().filter(one -> one.takes(run)).findFirst().orElse(null);
+            if (group == null) {
+                group = new Group(hit);
+                all.add(group);
+                open.add(group);
+            } else {
+                group.hits.add(hit);
+                group.sum = group.sum.plus(run);
+            }
+        }
+        return all;
+    }
+
+    private static WeekReport.Incident row(List<Hit> hits, boolean scattered) {
+        List<MissRun> runs = hits.stream().map(Hit::run).toList();
+        MissRun sum = runs.stream().reduce(MissRun::plus).orElseThrow();
+        String cause = ranked(runs, run -> Stream.of(run.cause())).get(0);
+        List<MissRun> main =
+                runs.stream().filter(run -> run.cause().equals(cause)).toList();
+        List<String> reasons = ranked(main, run -> run.reasons().stream());
+        String code = ofMost(main, run -> Stream.ofNullable(run.code()));
+        String part = ofMost(main, run -> Stream.ofNullable(run.part()));
+        Map<String, Long> causes = runs.stream()
+                .filter(run -> run.blocks() > 0)
+                .collect(Collectors.toMap(MissRun::cause, MissRun::blocks, Long::sum, TreeMap::new));
+        List<String> explained = reasons.stream().limit(EXPLAINED_REASONS).toList();
+        return new WeekReport.Incident(
+                time(sum.startMs()),
+                sum.endMs() - sum.startMs(),
+                !scattered && hits.stream().anyMatch(Hit::ongoing),
+                scattered,
+                sum.blocks(),
+                sum.proposals(),
+                sum.notSeen(),
+                cause,
+                causes,
+                reasons,
+                code,
+                part,
+                new Miss(Miss.BLOCK, sum.from(), sum.to(), null, cause, explained, code, part, null).explanation()
+                        + otherCauses(causes, cause),
+                losses(hits));
+    }
+
+    private static String otherCauses(Map<String, Long> causes, String main) {
+        String others = causes.entrySet().stream()
+                .filter(one -> !one.getKey().equals(main))
+                .map(one -> MissCause.ofWord(one.getKey()).label() + " (" + one.getValue() + ")")
+                .collect(Collectors.joining(", "));
+        return others.isEmpty() ? "" : "; other causes: " + others;
+    }
+
+    private static List<WeekReport.Loss> losses(List<Hit> hits) {
+        Map<String, MissRun> byChain =
+                hits.stream().collect(Collectors.toMap(Hit::chainId, Hit::run, MissRun::plus, TreeMap::new));
+        List<WeekReport.Loss> losses = new ArrayList<>();
+        byChain.forEach((id, run) -> losses.add(
+                new WeekReport.Loss(id, run.from(), run.to(), run.blocks(), run.proposals(), run.notSeen())));
+        losses.sort(Comparator.comparingLong(loss -> -loss.blocks()));
+        return losses;
+    }
+
+    /** The words of these runs, the costliest first. */
+    private static List<String> ranked(List<MissRun> runs, Function<MissRun, Stream<String>> words) {
+        Map<String, Long> costs = new LinkedHashMap<>();
+        runs.forEach(run -> words.apply(run).forEach(word -> costs.merge(word, run.size(), Long::sum)));
+        return costs.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The word that more than half of the losses have, unless others have a different word. */
+    private static @Nullable String ofMost(List<MissRun> runs, Function<MissRun, Stream<String>> word) {
+        List<String> words = ranked(runs, word);
+        long lead = runs.stream()
+                .mapToLong(run -> word.apply(run).findAny().isPresent() ? run.size() : -run.size())
+                .sum();
+        return words.size() == 1 && lead > 0 ? words.get(0) : null;
+    }
+
+    static String time(long ms) {
+        return Instant.ofEpochSecond(ms / 1000).toString();
+    }
+}

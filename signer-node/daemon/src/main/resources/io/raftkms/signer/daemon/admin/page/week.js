@@ -1,0 +1,135 @@
+import { children, find, write } from './dom.js';
+import { counted, dayAndTime, duration, number } from './text.js';
+
+/** A tile for each chain, with its week. As in the strip of blocks, shapes say all that colours say. */
+
+/** Long ids often differ only in their last characters, so those are never cut off. */
+const TAIL = 7;
+const NAMED = 4;
+
+const LEVELS = new Map([
+  ['clean', 'none missed'],
+  ['few', 'under 1 % missed'],
+  ['many', '1 % or more'],
+  ['partly', 'partly seen'],
+  ['unknown', 'not seen'],
+]);
+
+/**
+ * @param {import('./reports.js').Chain[]} chains
+ * @param {import('./reports.js').Week | null} week
+ * @param {string | null} chosen the id of the chain that the rest of the page is limited to
+ * @param {(chain: import('./reports.js').Chain) => import('./dom.js').Shade} shade
+ */
+export function showTiles(chains, week, chosen, shade) {
+  const weeks = new Map(week?.chains.map(chain => [chain.chain_id, chain]));
+  children(find('#tiles'), chains.length, 'button').forEach((tile, index) => {
+    const chain = chains[index];
+    const past = weeks.get(chain.chain_id);
+    const [name, verdict, periods] = children(tile, 3, 'span');
+    const [head, tail] = children(name, 2, 'span');
+    write(head, chain.chain_id.slice(0, -TAIL));
+    write(tail, chain.chain_id.slice(-TAIL));
+    write(verdict, shade(chain) === 'good' ? outcome(past) : { text: chain.label, shade: shade(chain) });
+    tile.dataset.chain = chain.chain_id;
+    tile.dataset.state = shade(chain);
+    tile.title = `${chain.chain_id}: ${chain.label}. ${totals(past)}`;
+    tile.setAttribute('aria-label', tile.title);
+    tile.setAttribute('aria-pressed', String(chain.chain_id === chosen));
+    children(periods, past?.periods.voted.length ?? 0, 'span').forEach((shape, at) => {
+      if (week !== null && past !== undefined) {
+        const [level, text] = period(past.periods, at);
+        shape.dataset.level = level;
+        shape.title = `From ${dayAndTime(Date.parse(week.since) + at * week.period_ms)}: ${text}`;
+      }
+    });
+  });
+  children(find('#week-legend'), LEVELS.size, 'li').forEach((item, index) => {
+    const [shape, name] = children(item, 2, 'span');
+    const [level, text] = [...LEVELS][index];
+    shape.dataset.level = level;
+    write(name, text);
+  });
+}
+
+/**
+ * @param {import('./reports.js').ChainWeek | undefined} past
+ * @returns {import('./dom.js').Cell}
+ */
+function outcome(past) {
+  if (past?.record.state === 'stopped') {
+    return { text: 'record stopped', shade: 'warn' };
+  }
+  if (past?.record.state === 'unwatched') {
+    return 'unknown: no RPC';
+  }
+  return past?.since ? `${number(past.missed)} missed` : 'unknown';
+}
+
+/** @param {import('./reports.js').ChainWeek | undefined} past */
+function totals(past) {
+  if (!past?.since) {
+    return 'No block is recorded, so misses are unknown.';
+  }
+  const unseen = past.not_seen === 0 ? '' : `, ${number(past.not_seen)} not seen`;
+  return (
+    `Since ${dayAndTime(Date.parse(past.since))}: ${number(past.voted)} voted, ${number(past.missed)} missed${unseen}.` +
+    ` The record is ${duration(past.record.age_ms ?? 0)} old.`
+  );
+}
+
+/**
+ * The level and the description of one period.
+ *
+ * @param {import('./reports.js').Periods} periods
+ * @param {number} at
+ */
+function period({ voted, missed, outside, not_seen }, at) {
+  const due = voted[at] + missed[at];
+  const parts = [
+    due > 0 && `${number(missed[at])} of ${counted(due, 'block')} missed`,
+    outside[at] > 0 && `${number(outside[at])} outside the validator set`,
+    not_seen[at] > 0 && `${number(not_seen[at])} not seen`,
+  ];
+  const text = parts.filter(Boolean).join(', ') || 'not seen';
+  if (missed[at] > 0) {
+    return [missed[at] * 100 < due ? 'few' : 'many', text];
+  }
+  if (outside[at] > 0) {
+    return ['outside', text];
+  }
+  if (due === 0) {
+    return ['unknown', text];
+  }
+  return [not_seen[at] > 0 ? 'partly' : 'clean', text];
+}
+
+/**
+ * Says first where the record has stopped, and then how old the rest is.
+ *
+ * @param {import('./reports.js').Week | null} week
+ * @param {string} trouble why the week is missing or outdated; else empty
+ */
+export function showRecord(week, trouble) {
+  const inState = (/** @type {string} */ state) => week?.chains.filter(chain => chain.record.state === state) ?? [];
+  const stopped = inState('stopped');
+  const warnings = stopped.slice(0, stopped.length > NAMED ? 1 : NAMED).map(({ chain_id, record }) => {
+    const when = record.age_ms === null ? 'has stopped' : `stopped ${duration(record.age_ms)} ago`;
+    const now = record.problem ?? 'RPC has shown no newer block';
+    return `The record of ${chain_id} ${when}, so later misses are unknown. Now: ${now}`;
+  });
+  if (stopped.length > NAMED) {
+    warnings.push(`The records of ${stopped.length - 1} more chains have stopped too.`);
+  }
+  write(find('#stopped'), { text: warnings.join('\n'), shade: 'warn' });
+  find('#stopped').hidden = warnings.length === 0;
+  const ages = inState('current').flatMap(chain => chain.record.age_ms ?? []);
+  const unwatched = inState('unwatched').length;
+  const notes = [
+    ages.length > 0 &&
+      `The ${stopped.length > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(...ages))} old.`,
+    unwatched > 0 && `Without RPC, misses are unknown on ${counted(unwatched, 'chain')}.`,
+    ...(week?.unreachable ?? []).map(member => `The record of member ${member} could not be read.`),
+  ];
+  write(find('#record'), trouble === '' ? notes.filter(Boolean).join(' ') : { text: trouble, shade: 'warn' });
+}
