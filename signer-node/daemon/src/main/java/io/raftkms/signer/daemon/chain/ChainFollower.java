@@ -210,7 +210,7 @@ final class ChainFollower {
      */
     private void check(boolean leads) throws InterruptedException {
         check.remember();
-        if (leads && !state.is(Mode.IDLE) && budget.isSuspended()) {
+        if (leads && !state.is(Mode.IDLE) && shared.budget().isSuspended()) {
             return;
         }
         // A prepared chain is read only if an operator has asked for RPC.
