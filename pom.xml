@@ -5,7 +5,7 @@
 
   <groupId>io.raftkms</groupId>
   <artifactId>raftkms-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>raftkms</name>
@@ -27,7 +27,7 @@
   </modules>
 
   <properties>
-    <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs both. -->
+    <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs "lifecycle". -->
     <raftkms.excluded.groups>slow,lifecycle</raftkms.excluded.groups>
     <!-- A test's output appears only with a failure. The profile named-tests turns it off. -->
     <raftkms.test.quiet>true</raftkms.test.quiet>

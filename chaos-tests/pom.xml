@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkms</groupId>
     <artifactId>raftkms-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raftkms-chaos-tests</artifactId>
@@ -214,6 +214,29 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Most tests here are about the harness, so a plain build leaves them to .ci/run. -->
+      <id>plain</id>
+      <activation>
+        <property>
+          <name>!raftkms.excluded.groups</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/simulation/*Test.java</include>
+                <include>**/RecoveryPageTest.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- What chaos-tests/suites/lifecycle runs, and nothing else; its reports do not mix with those of a build. -->
       <id>lifecycle</id>
