@@ -5,7 +5,6 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.DoubleSignRule;
-import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.marks.plan.Authorship;
@@ -161,21 +160,6 @@ final class MarkConfirmation {
 
     Progress progress() {
         return progress;
-    }
-
-    /** Whether the key was enrolled for a new chain, signs meanwhile, and a read has shown no other signer. */
-    boolean mayWait(long since) {
-        Run now = run;
-        KeyState state = state();
-        return now.since == since
-                && now.compared
-                && !now.suspect
-                && state.enrolment() instanceof Enrolment.NewChain
-                && state.doubt()
-                        .filter(doubt ->
-                                doubt.firstHeight() == state.enrolment().mark().height()
-                                        && doubt.trust().allowsSigning())
-                        .isPresent();
     }
 
     /** Whether nobody has asked for RPC, and there is none at present. The node then waits for nothing. */

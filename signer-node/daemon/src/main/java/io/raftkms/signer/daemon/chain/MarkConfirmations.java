@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -67,8 +66,6 @@ public final class MarkConfirmations {
     private final Map<KeyId, Problem> alarms = new ConcurrentSkipListMap<>();
     private final Map<KeyId, SeenMark> marks = new ConcurrentSkipListMap<>();
 
-    private volatile BooleanSupplier busy = () -> false;
-
     /** A mark, and when a request for a jump first met it. */
     private record SeenMark(HeightRoundStep mark, long sinceNanos) {}
 
@@ -97,11 +94,6 @@ public final class MarkConfirmations {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.ledger = new LedgerCalls(member);
-    }
-
-    /** @param briefly holds for some seconds at most. Meanwhile, only the confirmations that cannot wait read their chains */
-    public void yieldWhile(BooleanSupplier briefly) {
-        busy = briefly;
     }
 
     /** Begins to read the chains of the keys that await a confirmation. Called every {@link #CHECK_INTERVAL}; returns at once. */
@@ -265,9 +257,7 @@ public final class MarkConfirmations {
                 if (since.isPresent()
                         && reading.equals(readings.get(key))
                         && member.leadership().term() == reading.term()) {
-                    boolean yields =
-                            busy.getAsBoolean() && reading.confirmation().mayWait(since.get());
-                    boolean isNew = !yields && reading.confirmation().step(since.get());
+                    boolean isNew = reading.confirmation().step(since.get());
                     reading.confirmation().progress().alarm().ifPresent(alarm -> alarms.put(key, alarm));
                     goesOn = awaited(key).isPresent();
                     if (goesOn) {

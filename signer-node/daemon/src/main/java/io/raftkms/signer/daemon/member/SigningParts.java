@@ -118,7 +118,6 @@ record SigningParts(
         RequestJournal journal = RequestJournal.ofMember(member.self().name(), System::nanoTime);
         PeriodicCheck.start(cluster.ticks(), RequestJournal.TICK, "the journal of requests", journal::tick);
         Times times = new Times(metrics, journal, new VoteLoad(System::nanoTime));
-        confirmations.yieldWhile(times.load()::isColdAndBusy);
         LeaderSigning leader = new LeaderSigning(
                 member,
                 release,
