@@ -60,6 +60,10 @@ final class Incidents {
         }
 
         boolean takes(MissRun run) {
+            if (sum.shared() && run.shared() && sum.cause().equals(run.cause()) && beganWith(run)) {
+                // Each chain may name its own relay or key.
+                return true;
+            }
             return sum.resembles(run)
                     && (sum.shared() ? run.startMs() - sum.endMs() <= sum.nearMs(run) : beganWith(run));
         }

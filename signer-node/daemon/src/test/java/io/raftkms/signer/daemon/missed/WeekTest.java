@@ -105,6 +105,19 @@ class WeekTest {
     }
 
     @Test
+    void relaysThatFallSilentTogetherAreOneIncident() {
+        PageFiles files = new PageFiles(data.resolve("a"), CLOCK);
+        for (int chain = 1; chain <= 3; chain++) {
+            Miss miss = new Miss(Miss.BLOCK, 1, 3, null, "relay", List.of(), null, "relay val-" + chain, null);
+            files.append(new BlockPage("chain-" + chain, 1, "XXX.", NOW.toEpochMilli(), List.of(miss)));
+        }
+
+        assertThat(report(3).incidents())
+                .extracting(Incident::blocks, Incident::part)
+                .containsExactly(tuple(9L, null));
+    }
+
+    @Test
     void aSlowDiskThatCostsABlockNowAndThenIsOneIncident() throws IOException {
         store("a", pages(1, 1, HOUR, ago -> ago < 800 && ago % 40 == 9 ? MissReason.SLOW_DISK : null));
 
