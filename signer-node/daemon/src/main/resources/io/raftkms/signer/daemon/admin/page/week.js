@@ -127,7 +127,7 @@ export function showRecord(week, trouble) {
   const unwatched = inState('unwatched').length;
   const notes = [
     ages.length > 0 &&
-      `The ${stopped.length > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(...ages))} old.`,
+      `The ${stopped.length > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(1000, ...ages))} old.`,
     unwatched > 0 && `Without RPC, misses are unknown on ${counted(unwatched, 'chain')}.`,
     ...(week?.unreachable ?? []).map(member => `The record of member ${member} could not be read.`),
   ];
