@@ -132,6 +132,22 @@ export async function checkWeek(page, sample, check, screenshots) {
     await page.screenshot({ path: `${screenshots}/week-stopped.png`, caret: 'initial' });
     return above && before.includes('3 s old');
   });
+  await check('the last period of a stopped record is only partly seen', async () => {
+    const level = (id, at) => tile(id).locator('[data-level]').nth(at).getAttribute('data-level');
+    const levels = await Promise.all([level('chain-0', PERIODS - 2), level('chain-0', -1), level('chain-1', -1)]);
+    return levels.join() === 'clean,partly,clean';
+  });
+  await check('no chain that loses votes is folded away', async () => {
+    const shown = async count => {
+      const problem = { verdict: 'DOWN', group: 'dead', member: null, next: 'start it' };
+      status.chains.slice(0, count).forEach(chain => Object.assign(chain, { loses_votes: true }));
+      status.overview.problems = IDS.slice(0, count).map(id => ({ ...problem, chain_id: id, cause: `${id} is dead` }));
+      await page.locator('#problems summary', { hasText: `Likewise ${count - 1} more` }).waitFor();
+      return page.locator('#problems').innerText();
+    };
+    const [few, all] = [await shown(3), await shown(IDS.length)];
+    return few.includes('chain-2 is dead') && IDS.every(id => all.includes(id));
+  });
   await check('a week that cannot be renewed says so, and the status goes on', async () => {
     await page.route('**/api/missed', route => route.fulfill({ body: 'no JSON' }));
     status.chains[0].state = 'paused';

@@ -40,6 +40,8 @@ public record MissRun(
     private static final String REFUSED = MissReason.REFUSED.word();
     private static final Set<String> SHARED = Set.of(MissCause.CLUSTER.word(), MissCause.RELAY.word());
     private static final Set<String> SLOW = Set.of(
+            MissReason.ASKED_LATE.word(),
+            MissReason.NODE_OR_NETWORK.word(),
             MissReason.DELAYED.word(),
             MissReason.SLOW.word(),
             MissReason.SLOW_DISK.word(),
@@ -97,8 +99,12 @@ public record MissRun(
 
     /** The longest pause between two runs of one fault. */
     public long nearMs(MissRun other) {
-        boolean slow = !Collections.disjoint(SLOW, reasons) && !Collections.disjoint(SLOW, other.reasons);
-        return (slow ? SLOW_NEAR_MS : NEAR_MS) + Math.max(blockMs, other.blockMs);
+        return (slow() && other.slow() ? SLOW_NEAR_MS : NEAR_MS) + Math.max(blockMs, other.blockMs);
+    }
+
+    /** A node also asks late after each restart. */
+    private boolean slow() {
+        return !Collections.disjoint(SLOW, reasons) && !reasons.contains(MissReason.NODE_DOWN.word());
     }
 
     /** For two runs of one chain. */

@@ -38,9 +38,10 @@ public final class RecordStates {
     }
 
     private static boolean hasStopped(ChainStatus chain, RecordState.@Nullable Newest newest) {
-        boolean unread = chain.rpcTrouble() != null
-                || chain.chainState() == ChainState.HALTED
-                || (!chain.signs() && chain.checkedBlocks() == null);
+        if (chain.rpcTrouble() != null) {
+            return true;
+        }
+        boolean unread = chain.chainState() == ChainState.HALTED || (!chain.signs() && chain.checkedBlocks() == null);
         if (newest == null) {
             return unread;
         }

@@ -129,6 +129,11 @@ public final class SampleCluster {
         return this;
     }
 
+    public SampleCluster failRpc(String chain) {
+        observed.add(new ChainObservation(chain, 7L, 20_000L, null, null, false, "connection refused", null));
+        return this;
+    }
+
     public SampleCluster stopNode(String chain) {
         return link(chain, "dialing", null);
     }

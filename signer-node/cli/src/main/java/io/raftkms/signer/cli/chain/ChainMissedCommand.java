@@ -20,6 +20,7 @@ import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -107,27 +108,30 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
     private void printChain(MissedReport report, PrintWriter out) {
         RecordState record = Objects.requireNonNull(report.record());
         List<String> trouble = MissedText.trouble(report.chainId(), record);
-        if (record.stopped()) {
+        if (!trouble.isEmpty()) {
             printLines(trouble, out);
             out.println();
         }
-        out.println(id + ": " + summary(report));
+        printLines(MissedText.wrapped("", id + ": " + summary(report)), out);
         if (!record.stopped()) {
             Optional.ofNullable(record.ageMs())
                     .ifPresent(ms ->
                             out.println("The newest recorded block is from " + MissedText.duration(ms) + " ago."));
-            printLines(trouble, out);
         }
         if (!report.rows().isEmpty()) {
-            Table table = new Table("%-6s  %-4s  %-4s  %-5s  %s", "BLOCKS", "WHAT", "TIME", "CAUSE", "OBSERVED");
+            Table table = new Table("%-6s  %-4s  %-4s  %s", "BLOCKS", "WHAT", "TIME", "CAUSE");
             report.rows()
                     .forEach(row -> table.row(
                             row.heights(),
                             what(row),
                             row.time(),
-                            MissCause.ofWord(row.cause()).label(),
-                            row.explanation()));
-            print(table, out);
+                            MissCause.ofWord(row.cause()).label()));
+            Iterator<String> lines = table.lines().iterator();
+            printLines(List.of("", lines.next()), out);
+            for (Miss row : report.rows()) {
+                printLines(List.of(lines.next()), out);
+                printLines(MissedText.wrapped(MissedText.INDENT, row.explanation()), out);
+            }
         }
         report.rows().stream().flatMap(row -> Stream.ofNullable(row.seen())).forEach(seen -> print(seen, out));
         if (!report.watched()) {
@@ -188,16 +192,12 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
                         one.delayedMs() == 0 ? "-" : one.delayedMs() + " ms",
                         one.tookMs() + " ms",
                         one.answer()));
-        print(table, out);
-        out.println();
-        out.println("ARRIVED  when it reached the relay or member, counted from the precommit's due time");
-        out.println("NETWORK  the time between the relay and the member, where it was measured");
-        out.println("CLUSTER  the time that the cluster took to answer");
-    }
-
-    private static void print(Table table, PrintWriter out) {
         out.println();
         printLines(table.lines(), out);
+        out.println();
+        out.println("ARRIVED  at the relay or member, counted from the precommit's due time");
+        out.println("NETWORK  the time between the relay and the member, where it was measured");
+        out.println("CLUSTER  the time that the cluster took to answer");
     }
 
     /** Other members have written these texts. */

@@ -27,7 +27,7 @@ final class MissedText {
     private static final int CHAINS_WIDTH = 18;
 
     private static final int NAMED = 6;
-    private static final String INDENT = "  ";
+    static final String INDENT = "  ";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MMM dd HH:mm", Locale.US).withZone(ZoneOffset.UTC);
 
@@ -200,7 +200,7 @@ final class MissedText {
                 : String.format(Locale.ROOT, "%.1f d", hours / 24);
     }
 
-    private static List<String> wrapped(String indent, String text) {
+    static List<String> wrapped(String indent, String text) {
         List<String> lines = new ArrayList<>();
         String rest = text;
         while (indent.length() + rest.length() > WIDTH && rest.contains(" ")) {

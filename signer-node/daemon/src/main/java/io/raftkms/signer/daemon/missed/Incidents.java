@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.missed;
 
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissCause;
+import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.MissRun;
 import io.raftkms.signer.admin.api.WeekReport;
 import java.time.Instant;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Losses to the cluster or to a relay are one incident while they follow each other closely.
  *   <li>Other losses are one incident only if they began together. A node that is down for a day does not explain another
  *       node's restart at noon.
- *   <li>A fault is not judged alike at every block. So an incident takes in a smaller one within its time, if that is slight or
- *       has an unknown cause on the same chains, or began together with a fault of several chains. The row still counts each cause.
+ *   <li>A fault is not judged alike at every block. So an incident takes in a smaller one within its time and on its chains, if that
+ *       is slight, has an unknown cause, or began together with a fault of several chains. Another chain's losses join only in the
+ *       last case, and not if they have a cause of their own. The row still counts each cause.
  *   <li>If a day has many slight incidents with one cause, they share a row. So do the smallest of too many incidents.
  * </ol>
  */
@@ -56,7 +58,11 @@ final class Incidents {
         }
 
         boolean beganWith(MissRun run) {
-            return Math.abs(run.startMs() - sum.startMs()) <= MissRun.NEAR_MS + Math.max(run.blockMs(), sum.blockMs());
+            // A slow network costs each direct link its first block at a different time.
+            long nearMs = run.reasons().contains(MissReason.NODE_OR_NETWORK.word())
+                    ? sum.nearMs(run)
+                    : MissRun.NEAR_MS + Math.max(run.blockMs(), sum.blockMs());
+            return Math.abs(run.startMs() - sum.startMs()) <= nearMs;
         }
 
         boolean takes(MissRun run) {
@@ -76,11 +82,17 @@ final class Incidents {
                     || run.notSeen() + sum.notSeen() > 0) {
                 return false;
             }
-            boolean vague = MissCause.ofWord(run.cause()) == MissCause.UNKNOWN
+            boolean unknown = MissCause.ofWord(run.cause()) == MissCause.UNKNOWN;
+            boolean together = beganWith(run) && run.startMs() <= sum.endMs() && chains().size() > 1;
+            if (!chains().containsAll(smaller.chains())) {
+                return together
+                        && (unknown
+                                || (run.shared() && sum.shared() && run.cause().equals(sum.cause())));
+            }
+            return together
+                    || unknown
                     || (!run.shared()
                             && smaller.hits.stream().allMatch(hit -> hit.run().slight()));
-            return (vague && chains().containsAll(smaller.chains()))
-                    || (beganWith(run) && run.startMs() <= sum.endMs() && chains().size() > 1);
         }
 
         Set<String> chains() {

@@ -127,6 +127,36 @@ class WeekTest {
     }
 
     @Test
+    void aSteadilySlowNodeIsOneIncident() throws IOException {
+        store("a", pages(1, 1, HOUR, ago -> ago < 800 && ago % 20 < 3 ? MissReason.ASKED_LATE : null));
+
+        assertThat(report(1).incidents())
+                .extracting(Incident::blocks, Incident::scattered)
+                .containsExactly(tuple(120L, false));
+    }
+
+    @Test
+    void steadilySlowDirectLinksAreOneIncident() throws IOException {
+        store("a", pages(1, 1, HOUR, ago -> ago < 800 && ago % 40 == 9 ? MissReason.NODE_OR_NETWORK : null));
+        store("a", pages(2, 1, HOUR, ago -> ago < 800 && ago % 40 == 29 ? MissReason.NODE_OR_NETWORK : null));
+
+        assertThat(report(2).incidents())
+                .extracting(Incident::blocks, Incident::scattered)
+                .containsExactly(tuple(40L, false));
+    }
+
+    @Test
+    void aFaultOfSeveralChainsHidesNoOtherChainsFaultThatBeganWithIt() throws IOException {
+        store("a", pages(1, 1, 300, during(200, 100, MissReason.RELAY_SILENT)));
+        store("a", pages(2, 1, 300, during(200, 100, MissReason.RELAY_SILENT)));
+        store("a", pages(3, 1, 300, during(195, 50, MissReason.NODE_DOWN)));
+
+        assertThat(report(3).incidents())
+                .extracting(Incident::causes)
+                .containsExactly(Map.of("node", 50L), Map.of("relay", 200L));
+    }
+
+    @Test
     void aLostProposalCountsWithTheBlocksOfItsFault() throws IOException {
         List<Miss> misses = Stream.of(Miss.BLOCK, Miss.PROPOSAL)
                 .map(kind -> new Miss(kind, 2, 2, null, "cluster", List.of("slow_disk"), null, "member b", null))

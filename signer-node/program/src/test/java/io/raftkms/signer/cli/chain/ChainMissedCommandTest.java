@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.RecordState;
 import io.raftkms.signer.admin.api.WeekReport;
@@ -48,6 +49,38 @@ class ChainMissedCommandTest {
         assertThat(text.replaceAll("\\s+", " "))
                 .startsWith("chain-1: the record stopped 20 s ago")
                 .containsSubsequence(status.chains().get(0).cause(), "6 voted, 0 missed");
+    }
+
+    @Test
+    void theRecordOfASlowChainStopsAsSoonAsRpcFails() throws IOException {
+        ClusterReport status =
+                new SampleCluster(1).stopNode("chain-1").failRpc("chain-1").report();
+
+        assertThat(missed(sixVotes(status, new RecordState.Newest(20_000, 6_000)), "chain-1"))
+                .startsWith("chain-1: the record stopped 20 s ago");
+    }
+
+    @Test
+    void aPresentProblemComesBeforeTheCounts() throws IOException {
+        ClusterReport status = new SampleCluster(1).stopNode("chain-1").report();
+
+        assertThat(missed(sixVotes(status, new RecordState.Newest(8_000, 6_000)), "chain-1"))
+                .startsWith("chain-1 has a problem now");
+    }
+
+    @Test
+    void theRowsOfOneChainFitIntoATerminal() throws IOException {
+        List<String> reasons = List.of("relay_silent", "delayed", "catching_up");
+        Miss miss = new Miss(Miss.BLOCK, 123_000_001, 123_100_000, TIME, "relay", reasons, null, "relay val-1", null);
+        HeightRange heights = new HeightRange(123_000_000, 123_600_000);
+        MissedReport report =
+                new MissedReport("chain-1", true, heights, 500_000, 100_000, 1, List.of(miss), List.of(), null, null);
+
+        String text =
+                missed(Map.of("/api/status", new SampleCluster(1).report(), "/v1/chains/missed", report), "chain-1");
+
+        assertThat(text.lines()).allMatch(line -> line.length() <= 80);
+        assertThat(text.replaceAll("\\s+", " ")).contains(miss.heights(), miss.explanation());
     }
 
     @Test

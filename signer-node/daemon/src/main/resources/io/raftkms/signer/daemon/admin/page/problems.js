@@ -3,7 +3,7 @@ import { children, find, write } from './dom.js';
 /**
  * What needs attention, the worst first, each with what to do. As in `raftkms status`, problems that differ only in
  * their subject form a group. Its first problem is shown and the others are folded, so that forty chains with one
- * fault hide no other fault.
+ * fault hide no other fault. Chains that lose votes now are all named, and a few of them are shown in full.
  *
  * @typedef {object} Entry
  * @property {string} kind equal within a group
@@ -12,6 +12,7 @@ import { children, find, write } from './dom.js';
  * @property {import('./dom.js').Shade} shade
  * @property {string} cause empty if the title says it
  * @property {string} help
+ * @property {boolean} losesVotes
  */
 
 /** How many chains of a folded group are named. */
@@ -45,8 +46,14 @@ function showGroup(item, [first, ...others]) {
   item.dataset.severity = first.shade;
   showEntry(shown, first);
   folded.toggleAttribute('hidden', others.length === 0);
+  const open = first.losesVotes && others.length <= NAMED;
+  // Only on a change, so that a refresh does not undo the reader's click.
+  if (item.dataset.open !== String(open)) {
+    item.dataset.open = String(open);
+    folded.toggleAttribute('open', open);
+  }
   const names = others.flatMap(other => other.name ?? []);
-  const named = names.length > NAMED ? [...names.slice(0, NAMED), '…'] : names;
+  const named = names.length > NAMED && !first.losesVotes ? [...names.slice(0, NAMED), '…'] : names;
   write(summary, `Likewise ${others.length} more${named.length === 0 ? '' : `: ${named.join(', ')}`}`);
   children(list, others.length, 'li').forEach((other, index) => showEntry(other, others[index]));
 }
@@ -86,6 +93,7 @@ function ofProblem(problem, status) {
     shade: problem.verdict === 'DOWN' ? 'bad' : 'warn',
     cause: chain === undefined ? '' : problem.cause,
     help: problem.next === null ? '' : `To do: ${problem.next}`,
+    losesVotes: chain?.loses_votes ?? false,
   };
 }
 
@@ -103,5 +111,6 @@ function ofComingPause(key) {
     shade: 'warn',
     cause: '',
     help: '',
+    losesVotes: false,
   };
 }

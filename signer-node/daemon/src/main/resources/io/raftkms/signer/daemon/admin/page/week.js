@@ -38,7 +38,7 @@ export function showTiles(chains, week, chosen, shade) {
     tile.setAttribute('aria-pressed', String(chain.chain_id === chosen));
     children(periods, past?.periods.voted.length ?? 0, 'span').forEach((shape, at) => {
       if (week !== null && past !== undefined) {
-        const [level, text] = period(past.periods, at);
+        const [level, text] = period(past.periods, at, past.record.state === 'stopped');
         shape.dataset.level = level;
         shape.title = `From ${dayAndTime(Date.parse(week.since) + at * week.period_ms)}: ${text}`;
       }
@@ -83,13 +83,16 @@ function totals(past) {
  *
  * @param {import('./reports.js').Periods} periods
  * @param {number} at
+ * @param {boolean} stopped whether the record has stopped
  */
-function period({ voted, missed, outside, not_seen }, at) {
+function period({ voted, missed, outside, not_seen }, at, stopped) {
   const due = voted[at] + missed[at];
+  const cutShort = stopped && due > 0 && [voted, missed, outside].every(counts => !counts.slice(at + 1).some(Boolean));
   const parts = [
     due > 0 && `${number(missed[at])} of ${counted(due, 'block')} missed`,
     outside[at] > 0 && `${number(outside[at])} outside the validator set`,
     not_seen[at] > 0 && `${number(not_seen[at])} not seen`,
+    cutShort && 'then the record stopped',
   ];
   const text = parts.filter(Boolean).join(', ') || 'not seen';
   if (missed[at] > 0) {
@@ -101,7 +104,7 @@ function period({ voted, missed, outside, not_seen }, at) {
   if (due === 0) {
     return ['unknown', text];
   }
-  return [not_seen[at] > 0 ? 'partly' : 'clean', text];
+  return [not_seen[at] > 0 || cutShort ? 'partly' : 'clean', text];
 }
 
 /**
