@@ -24,10 +24,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Assessment {
     /** A chain that gets no vote at all comes before one whose votes are late. */
-    private static final Comparator<ChainStatus> MOST_URGENT = Comparator.comparing(
-                    (ChainStatus chain) -> !chain.losesVotes())
-            .thenComparing(chain -> chain.losesVotes() && chain.missesBlocks())
-            .thenComparing(ChainStatus::chainState);
+    static final Comparator<ChainStatus> MOST_URGENT = Comparator.comparing((ChainStatus chain) -> !chain.losesVotes())
+            .thenComparing(chain -> chain.losesVotes() && chain.missesBlocks());
 
     private final ClusterReport report;
     private final KeyTable keys;
@@ -80,7 +78,7 @@ public final class Assessment {
         return chains.get(() -> judges().stream()
                 .filter(judge -> !isMistyped(judge.evidence()))
                 .map(ChainJudge::status)
-                .sorted(MOST_URGENT)
+                .sorted(MOST_URGENT.thenComparing(ChainStatus::chainState))
                 .toList());
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param traits of the chains that have any; null from releases without the setting {@code network}
  * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
  * @param procedures what the member has seen of unfinished procedures
- * @param missed by chain id, the newest missed block; empty except on the leader, and from older releases
+ * @param missed by chain id, a miss that is typical of the latest losses; empty except on the leader, and from older releases
  */
 public record ChainFacts(
         boolean confirmations,
@@ -97,10 +97,10 @@ public record ChainFacts(
             List<ChainSettings> chains,
             List<ChainKey> ofLostCluster,
             ProcedureFacts procedures,
-            Function<String, Optional<Miss>> newestMiss) {
+            Function<String, Optional<Miss>> typicalMiss) {
         Map<String, Miss> missed = new TreeMap<>();
         for (ChainObservation chain : observed) {
-            newestMiss.apply(chain.chainId()).ifPresent(miss -> missed.put(chain.chainId(), miss.withoutDetails()));
+            typicalMiss.apply(chain.chainId()).ifPresent(miss -> missed.put(chain.chainId(), miss.withoutDetails()));
         }
         List<NotEnrolled> notEnrolled = configured.stream()
                 .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))

@@ -95,7 +95,14 @@ final class ChainJudge {
     /** Differs between chains that must not form a group: that would hide a measured cause, or a warning against wiping a node. */
     String variant() {
         return status().reason() + " " + neededVote().isPresent() + " " + status().losesVotes() + " "
-                + misses.measured().map(Miss::reasons).filter(any -> status().missesBlocks());
+                + misses.measured()
+                        .map(miss -> miss.cause() + " " + miss.explanation())
+                        .filter(any -> status().missesBlocks());
+    }
+
+    /** Whether the chain's line already says which part of the signer costs blocks. */
+    boolean blamesSigner() {
+        return status().missesBlocks() && misses.blamesSigner();
     }
 
     KeyTroubles keys() {

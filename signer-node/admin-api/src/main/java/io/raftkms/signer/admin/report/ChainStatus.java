@@ -32,7 +32,7 @@ import java.util.Objects;
  *     #votesNil}
  * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
  * @param losesVotes whether the chain is {@code DOWN} for a fault that costs votes now, or may do so
- * @param missedCause the measured cause of the newest missed block, while blocks are missed; else absent from the JSON
+ * @param missedCause the measured cause of most of the latest misses, while blocks are missed; else absent from the JSON
  */
 public record ChainStatus(
         String chainId,

@@ -36,7 +36,6 @@ final class Consequences {
         return switch (kind) {
             case MISSED_BLOCKS, LOST_PROPOSALS, NIL_VOTES ->
                 cause.severity() == Verdict.DOWN || code == ChainState.PAUSED || code == ChainState.REFUSED;
-            case SLOW_SIGNING -> code == ProblemKind.MISSED_BLOCKS;
             case RPC_FAILING -> noNode || code == ChainState.WAITING_FOR_NODE;
             case CONFIRMATION_BLOCKED -> noNode && rpcFails;
             case BLOCKS_NOT_SEARCHED -> (noNode && rpcFails) || code == ProblemKind.RPC_FAILING;

@@ -10,6 +10,7 @@ import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.MissReason;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,28 +31,39 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
         return chain.signs() ? trouble() : Optional.empty();
     }
 
-    /** A node that waits for its signer falls behind, and then looks stuck or idle. */
+    /** A node that waits for its signer falls behind, and then looks stuck or idle. Only a wait in the present run explains that. */
     Optional<ChainTrouble> ofSigner() {
+        return within(key -> Math.min(key.missedInARow(), TELLING_BLOCKS))
+                .filter(miss -> blamesSigner() && reason(miss) != MissReason.CATCHING_UP)
+                .filter(miss -> chain.isAnswered() && chain.nodes().syncingAt() == null)
+                .flatMap(miss -> trouble());
+    }
+
+    boolean blamesSigner() {
         return measured()
                 .map(miss -> MissCause.ofWord(miss.cause()))
                 .filter(cause -> cause == MissCause.RELAY || cause == MissCause.CLUSTER)
-                .filter(cause -> chain.isAnswered() && chain.nodes().syncingAt() == null)
-                .flatMap(cause -> trouble());
+                .isPresent();
     }
 
-    /** The newest missed block, while blocks are missed. Empty if it belongs to an earlier outage. */
+    /** A typical miss, while blocks are missed. Empty if it belongs to an earlier outage. */
     Optional<Miss> measured() {
+        return within(MissTroubles::span);
+    }
+
+    private Optional<Miss> within(ToLongFunction<KeyObservation> newestBlocks) {
         long newest = chain.observed().map(ChainObservation::height).orElse(0L);
+        long blocks =
+                chain.observedKeys().stream().mapToLong(newestBlocks).max().orElse(0);
         // The commit of the newest block may not have been read yet.
         return Optional.ofNullable(report.ofLeader().missed().get(chain.id()))
-                .filter(miss -> chain.haltedAt().isEmpty()
-                        && chain.observedKeys().stream()
-                                .anyMatch(key -> span(key) > 0 && newest - miss.to() <= span(key) + 1));
+                .filter(miss -> chain.haltedAt().isEmpty() && blocks > 0 && newest - miss.to() <= blocks + 1);
     }
 
-    /** Whether the problem is about past blocks, while the newest ones have the validator's votes. */
+    /** Whether the problem is about past blocks, while the node asks and the newest blocks have its votes. */
     boolean votesAgain(Problem why) {
         return (why.code() == ProblemKind.MISSED_BLOCKS || why.code() == ProblemKind.LOST_PROPOSALS)
+                && (chain.keepsPace() || chain.isIdle())
                 && chain.observedKeys().stream().allMatch(key -> key.presentInARow() >= MISSED_IN_A_ROW);
     }
 
@@ -91,14 +103,18 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
         return signed ? ChainTrouble.uncounted(why) : ChainTrouble.waiting(why);
     }
 
-    /** {@link MissReason} lists the reasons that name a part before those that do not. A newer leader may know others. */
-    private String advice(Miss miss) {
-        MissReason reason = Stream.of(MissReason.values())
-                .filter(known -> miss.reasons().contains(known.word()))
-                .findFirst()
+    /** The latest reason that this release knows. Catching up only follows from another reason. */
+    private static MissReason reason(Miss miss) {
+        return miss.reasons().stream()
+                .flatMap(word -> Stream.of(MissReason.values())
+                        .filter(known -> known.word().equals(word)))
+                .reduce((earlier, later) -> later == MissReason.CATCHING_UP ? earlier : later)
                 .orElse(MissReason.NOT_OBSERVED);
+    }
+
+    private String advice(Miss miss) {
         String doctor = "`" + Remedy.named("doctor") + "`";
-        return switch (reason) {
+        return switch (reason(miss)) {
             case NODE_DOWN, SIGNATURE_UNUSED -> "read the node's log to see why it stopped, and keep it running";
             case SYNCING -> "if the node keeps falling behind or restarting, check its peers, load and log";
             case DID_NOT_ASK, ASKED_LATE -> "read the node's log, and check its peers, clock and load";

@@ -130,10 +130,11 @@ final class Problems {
         if (warning.code() == ProblemKind.CONNECTION && subject.member() != null) {
             return !cluster.connections().runs(subject.member());
         }
-        boolean rpcFails = Optional.ofNullable(subject.chain())
-                .flatMap(cluster::judge)
-                .flatMap(judge -> judge.evidence().rpcTrouble())
-                .isPresent();
+        Optional<ChainJudge> chain = Optional.ofNullable(subject.chain()).flatMap(cluster::judge);
+        if (warning.code() == ProblemKind.SLOW_SIGNING) {
+            return chain.filter(ChainJudge::blamesSigner).isPresent();
+        }
+        boolean rpcFails = chain.flatMap(judge -> judge.evidence().rpcTrouble()).isPresent();
         return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause, rpcFails));
     }
 

@@ -47,7 +47,10 @@ public record SigningVerdict(
                 .toList();
         Optional<Problem> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report))
-                : expected.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
+                : expected.stream()
+                        .filter(chain -> !chain.signs())
+                        .min(Assessment.MOST_URGENT)
+                        .map(ChainStatus::why);
         List<Advice> found =
                 report.assessment().warnings().map(SigningVerdict::line).toList();
         List<String> warnings = found.stream().map(Advice::sentence).toList();

@@ -162,7 +162,7 @@ final class StatusWarnings {
         ChainEvidence chain = judge.evidence();
         Consumer<Problem> warn = problem -> warnings.add(problem.ofChain(chain.id()));
         chain.definedOn().forEach((member, said) -> said.problemsOn(member).forEach(warn));
-        DefinedTroubles defined = new DefinedTroubles(report, chain);
+        DefinedTroubles defined = judge.keys().defined();
         defined.differentIdentities().ifPresent(warn);
         defined.lacksNextKey().ifPresent(warn);
         NetworkTroubles networks = judge.networks();

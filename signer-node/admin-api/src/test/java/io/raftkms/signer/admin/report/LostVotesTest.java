@@ -80,6 +80,83 @@ class LostVotesTest {
     }
 
     @Test
+    void earlierFaultOfTheSignerHidesNoNodeThatHangsNow() {
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "190/0/precommit", 30_000L, null));
+        observe(commits(40, 9, 20, 0), new NodeFacts(null, 190L, false, false, false, false, 1000, true));
+
+        miss(MissReason.SLOW_DISK, 185);
+        assertThat(problem().code()).isEqualTo("node_stuck");
+
+        miss("cluster", null, null, "catching_up");
+        assertThat(problem().code()).isEqualTo("node_stuck");
+    }
+
+    @Test
+    void chainHasRecoveredOnlyWhileItsNodeAsks() {
+        observe(commits(30, 0, 20, 5), NodeFacts.UNKNOWN);
+        miss(MissReason.SLOW_DISK, 194);
+        assertThat(cluster.line().losesVotes()).isFalse();
+
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "200/0/precommit", 30_000L, null));
+        assertThat(cluster.line().losesVotes()).isTrue();
+    }
+
+    @Test
+    void slowSignaturesAreListedUnlessTheMeasuredCauseExplainsThem() {
+        MemberFacts.Answers late = new MemberFacts.Answers(500L, 9, 0, null, false, null);
+        cluster.relays.put(
+                "val-1",
+                new LinkFactsBuilder(CHAIN, NODE, "admitted")
+                        .sinceSeconds(900)
+                        .answers(late)
+                        .build());
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        assertThat(cluster.report().overview().problems())
+                .map(ProblemReport::code)
+                .contains("slow_signing");
+
+        miss(MissReason.LEFT_OUT, 199);
+        assertThat(cluster.report().overview().problems())
+                .map(ProblemReport::code)
+                .contains("slow_signing");
+
+        miss(MissReason.SLOW_DISK, 199);
+        assertThat(problem().code()).isEqualTo("missed_blocks");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"relay,,", "cluster, paused,", "cluster,, member c"})
+    void anotherCauseCodeOrPartHasItsOwnGroup(String cause, String code, String part) {
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        miss("cluster", null, null, "catching_up");
+        String group = problem().group();
+
+        miss(cause, code, part, "catching_up");
+
+        assertThat(problem().group()).isNotEqualTo(group);
+    }
+
+    @Test
+    void adviceIsForTheLatestReasonThatNamesAFault() {
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        miss(MissReason.SLOW_KEY, 199);
+        String forKey = problem().next();
+
+        miss("cluster", null, null, "no_leader", "slow_key", "catching_up", "of_a_newer_release");
+
+        assertThat(problem().next()).isEqualTo(forKey);
+    }
+
+    @Test
+    void verdictNamesADeadNodeBeforeAChainThatHasRecovered() {
+        ClusterReport report =
+                new SampleCluster(2).recover("chain-1").stopNode("chain-2").report();
+
+        assertThat(report.verdict().cause())
+                .isEqualTo(report.chain("chain-2").orElseThrow().cause());
+    }
+
+    @Test
     void olderLeaderOrAnEarlierOutageGivesNoCause() {
         observe(IN_A_ROW, NodeFacts.UNKNOWN);
         String unmeasured = json();
@@ -168,6 +245,10 @@ class LostVotesTest {
                 null);
         cluster.missed = Map.of(CHAIN, miss);
         return miss;
+    }
+
+    private void miss(String cause, String code, String part, String... reasons) {
+        cluster.missed = Map.of(CHAIN, new Miss(Miss.BLOCK, 195, 199, null, cause, List.of(reasons), code, part, null));
     }
 
     private void observe(KeyObservation key, NodeFacts nodes) {

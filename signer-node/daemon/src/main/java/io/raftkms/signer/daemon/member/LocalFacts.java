@@ -113,7 +113,7 @@ final class LocalFacts {
                                 grown,
                                 parts.keys().current().definitions().values(),
                                 parts.chains().prepared().answered()),
-                        parts.chains().missed()::newestMiss),
+                        parts.chains().missed()::typicalMiss),
                 parts.keys().inventory().facts(),
                 httpListen,
                 null,

@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -142,12 +141,9 @@ public final class MissedBlocks {
                 .toList();
     }
 
-    /** The newest missed block among a chain's last blocks. Empty unless this member leads. Cheap, and for any thread. */
-    public Optional<Miss> newestMiss(String chainId) {
-        return recent(chainId).pages().stream()
-                .flatMap(page -> page.misses().stream())
-                .filter(miss -> miss.kind().equals(Miss.BLOCK))
-                .max(Comparator.comparingLong(Miss::to));
+    /** The miss that explains a chain's latest losses. Empty unless this member leads. Cheap, and for any thread. */
+    public Optional<Miss> typicalMiss(String chainId) {
+        return TypicalMiss.of(recent(chainId));
     }
 
     private BlockRecord recent(String chainId) {
