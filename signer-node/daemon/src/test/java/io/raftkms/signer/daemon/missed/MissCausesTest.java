@@ -12,11 +12,13 @@ import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.daemon.missed.MissWorld.Fault;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class MissCausesTest {
     @ParameterizedTest
     @CsvSource({
