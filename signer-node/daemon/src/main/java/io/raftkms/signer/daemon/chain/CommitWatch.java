@@ -143,6 +143,11 @@ public final class CommitWatch {
         return Optional.ofNullable(chains.get(chainId)).map(ChainFollower::skippedBlocks);
     }
 
+    /** Whether votes have waited in the last second. */
+    public boolean votesWait() {
+        return shared.budget().isTight();
+    }
+
     public boolean mayReadSkipped() {
         return shared.budget().takeSpare();
     }

@@ -32,6 +32,10 @@ final class ReadBudget {
         suspended = condition;
     }
 
+    synchronized boolean isTight() {
+        return size == LEAST;
+    }
+
     boolean isSuspended() {
         return suspended.getAsBoolean();
     }
