@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A threshold key, as the members that answer report it together. The JSON form is stable: fields may be added, but never
@@ -13,6 +14,7 @@ import java.util.List;
  * @param unfinished the members that still have shares of several generations
  * @param formerHolders removed members whose shares still fit a share of a present member
  */
+@NullMarked
 public record FittingShares(
         String publicKey,
         String address,

@@ -20,8 +20,10 @@ import io.raftkms.signer.daemon.missed.PageFiles;
 import io.raftkms.signer.marks.rpc.ProposalEvents.Proposed;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
 
 /** The watches that read chains through RPC. */
+@NullMarked
 record ChainParts(
         CommitWatch commits,
         MissedBlocks missed,
