@@ -43,7 +43,9 @@ class ReleaseCheckTest {
                 area device driver
                 part:device-1() { run test -z "${RAFTKMS_GUIDES_ONLY:-}"; }
                 """);
-        shell(0, "git init -q && touch driver && " + COMMIT + " && git tag v1 && " + COMMIT);
+        Files.writeString(tree.resolve("pom.xml"), "  <version>1.0.0-SNAPSHOT</version>\n");
+        Files.writeString(tree.resolve("driver"), "image: raftkms:1.0.0\n");
+        shell(0, "git init -q && " + COMMIT + " && git tag v1 && " + COMMIT);
     }
 
     @Test
@@ -72,6 +74,14 @@ class ReleaseCheckTest {
         shell(1, "echo new >driver; " + COMMIT + "; .ci/slow --table");
 
         assertThat(shell(0, "RAFTKMS_GUIDES_ONLY=few .ci/slow")).containsPattern(row("device-1", "passed"));
+    }
+
+    @Test
+    void aNewVersionNumberAloneChangesNoArea() throws Exception {
+        shell(0, "sed -i s/1.0.0/1.1.0/ pom.xml driver && " + COMMIT);
+
+        assertThat(shell(0, ".ci/slow")).containsPattern("device-1 +\\| not due");
+        shell(1, "sed -i s/raftkms/other/ driver; " + COMMIT + "; .ci/slow --table");
     }
 
     @Test
