@@ -151,11 +151,12 @@ chaos() { # CLASS ARGUMENT...
 }
 
 # Fills the array "options" with Maven's options for the cases that match the pattern. If it is empty, chooses those that CI has time for
-# (@InCi), or all of them with RAFTKMS_ALL=yes.
+# (@InCi), or all of them with RAFTKMS_ALL=yes. With RAFTKMS_AFTER_CI=yes, a pattern leaves out the cases of CI.
 choose_cases() { # PATTERN
   options=()
   if [ -n "$1" ]; then
     options+=("-Dit.test=$1")
+    [ -z "${RAFTKMS_AFTER_CI:-}" ] || options+=('-Dgroups=!ci')
   elif [ -z "${RAFTKMS_ALL:-}" ]; then
     options+=(-Dgroups=ci)
   fi

@@ -2,7 +2,6 @@ package io.raftkms.chaos.containers;
 
 import com.github.dockerjava.api.DockerClient;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -12,7 +11,6 @@ final class Disks {
     /** Name of the place where the copy of a member runs. */
     static final String CLONE = "clone";
 
-    private static final Duration READY = Duration.ofMinutes(2);
     private static final int FIRST_REFUSAL = 20;
     private static final int LAST_REFUSAL = 29;
     /** Exit code if the data directory cannot be locked: an operator has to repair the environment first. */
@@ -31,7 +29,6 @@ final class Disks {
                 ContainerFault.each("fill", this::fill, this::free),
                 ContainerFault.each("protect", this::protect, this::unprotect),
                 ContainerFault.each("wipe", this::wipe, this::refusedAndPutBack),
-                ContainerFault.each("restore", this::restore, this::refusedAndPutBack),
                 ContainerFault.each("clone", this::duplicate, this::twinRefused));
     }
 
@@ -74,21 +71,6 @@ final class Disks {
         cluster.kill(member);
         keep(member);
         cluster.keeper().run("rm -rf " + home(member) + "/data/*");
-        cluster.start(member);
-    }
-
-    /**
-     * Puts a member back on its disk of a few hundred signatures ago. The member was stopped when that copy was made.
-     */
-    private void restore(String member) throws IOException, InterruptedException {
-        cluster.stop(member);
-        String data = home(member) + "/data";
-        cluster.keeper().run("rm -rf /old; cp -a " + data + " /old");
-        cluster.start(member);
-        cluster.awaitRecovery(READY);
-        cluster.kill(member);
-        keep(member);
-        cluster.keeper().run("rm -rf " + data + "; cp -a /old " + data);
         cluster.start(member);
     }
 

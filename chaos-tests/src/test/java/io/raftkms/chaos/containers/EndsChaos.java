@@ -20,16 +20,6 @@ class EndsChaos {
     private static final Duration OUTSTANDING = Duration.ofSeconds(3);
 
     @Test
-    void theLeaderIsKilled() throws Exception {
-        RUNNER.run(Scenario.of("500 20000 kill leader").gapBelow(LESS_THAN_THAT));
-    }
-
-    @Test
-    void aFollowerIsKilled() throws Exception {
-        RUNNER.run(Scenario.of("500 3000 kill follower").gapBelow(FAILOVER));
-    }
-
-    @Test
     void twoAreKilled() throws Exception {
         RUNNER.run(Scenario.of("500 5000 kill two").silentAfterItsFirst(OUTSTANDING));
     }

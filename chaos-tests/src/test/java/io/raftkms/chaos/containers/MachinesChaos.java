@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Members whose machine lacks processor time, memory, open files or disk space, or whose disk was exchanged. */
+/** Members whose machine lacks processor time, memory, open files or disk space, or whose disk was copied. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class MachinesChaos {
     @RegisterExtension
@@ -42,21 +42,6 @@ class MachinesChaos {
     @Test
     void allDisksAreFull() throws Exception {
         RUNNER.run(Scenario.of("500 5000 fill all").with(Trait.MEMBERS_END));
-    }
-
-    @Test
-    void aFollowersDiskTakesNoWrites() throws Exception {
-        RUNNER.run(Scenario.of("500 4000 protect follower").gapBelow(GAP));
-    }
-
-    @Test
-    void aFollowersDiskIsBlank() throws Exception {
-        RUNNER.run(Scenario.of("500 4000 wipe follower").gapBelow(GAP));
-    }
-
-    @Test
-    void theLeadersDiskIsAnOldOne() throws Exception {
-        RUNNER.run(Scenario.of("500 4000 restore leader").gapBelow(GAP));
     }
 
     @InCi

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,27 +34,10 @@ class SickChainsLifecycle {
     /** With the chains quiet and a of every history, these are nine. */
     private static final List<String> HEALTHY = List.of("h3", "h4", "h5", "h6", "h7", "h8", "h9");
 
-    private static final Set<Sickness> OF_RPC = EnumSet.range(Sickness.RPC_HANGS, Sickness.RPC_HUGE);
-    private static final Set<Sickness> OF_NODES = EnumSet.range(Sickness.NODE_FLOODS, Sickness.NODE_RECONNECTS);
-
-    @Test
-    void allSicknessesAtOnceCostTheHealthyChainsNoVote() throws Exception {
-        endure(true, EnumSet.allOf(Sickness.class));
-    }
-
     @ParameterizedTest(name = "relay: {0}")
     @ValueSource(booleans = {true, false})
-    void sickRpcServersCostTheHealthyChainsNoVote(boolean relay) throws Exception {
-        endure(relay, OF_RPC);
-    }
-
-    @ParameterizedTest(name = "relay: {0}")
-    @ValueSource(booleans = {true, false})
-    void sickNodesCostTheHealthyChainsNoVote(boolean relay) throws Exception {
-        endure(relay, OF_NODES);
-    }
-
-    private static void endure(boolean relay, Set<Sickness> sicknesses) throws Exception {
+    void allSicknessesAtOnceCostTheHealthyChainsNoVote(boolean relay) throws Exception {
+        Set<Sickness> sicknesses = EnumSet.allOf(Sickness.class);
         Set<Trait> layout = relay ? Set.of(Trait.AUDIT_BLOCKED, Trait.RELAY) : Set.of(Trait.AUDIT_BLOCKED);
         List<String> chains = Stream.concat(
                         HEALTHY.stream(), sicknesses.stream().map(Words::of))

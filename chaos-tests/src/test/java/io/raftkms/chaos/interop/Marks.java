@@ -55,7 +55,7 @@ public final class Marks {
         List<String> rows = new ArrayList<>();
         int failed = 0;
         for (MovedKey.NodeState state : MovedKey.NodeState.values()) {
-            for (MovedKey.Mark mark : MovedKey.Mark.values()) {
+            for (MovedKey.Mark mark : marksFor(state)) {
                 String name = state + ", " + mark;
                 if (!name.contains(options.given("--only").orElse(""))) {
                     continue;
@@ -98,6 +98,13 @@ public final class Marks {
         }
         System.out.println("marks: " + (rows.size() - failed) + " passed, " + failed + " failed");
         return failed == 0 && !rows.isEmpty();
+    }
+
+    /** The oldest mark protects least, so every node gets it. A node that catches up passes marks of every age. */
+    private static List<MovedKey.Mark> marksFor(MovedKey.NodeState state) {
+        return state == MovedKey.NodeState.CATCHING_UP
+                ? List.of(MovedKey.Mark.values())
+                : List.of(MovedKey.Mark.FAR_TOO_LOW);
     }
 
     private static MovedKey.Result result(

@@ -15,39 +15,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs a drill on a cluster of processes while its validator node asks for signatures. */
+/** Runs the drill that kills processes, under load. {@code FailoverDrillTest} has the other kinds. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class DrillLifecycle {
     private static final int SIGKILL = 128 + 9;
-    /** More heights than a load uses during a drill, and no more than a chain may jump. */
-    private static final long HEIGHTS_APART = 10_000;
-
     private static final Duration DRILL_LIMIT = Duration.ofMinutes(3);
 
     @RegisterExtension
     static final TestValidator VALIDATOR = new TestValidator("drill");
 
-    private static ProcessCluster cluster;
-    private static long first = 1;
-
-    @BeforeAll
-    static void run() throws Exception {
-        cluster = VALIDATOR.running();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"transfer", "step-down", "kill"})
-    void everyRoundRecoversAndNoVoteIsLost(String kind) throws Exception {
+    @Test
+    void everyKilledLeaderIsReplacedAndNoVoteIsLost() throws Exception {
+        ProcessCluster cluster = VALIDATOR.running();
         cluster.awaitReady(LIMIT);
-        try (Load load = Load.steady(VALIDATOR, first, false);
+        try (Load load = Load.steady(VALIDATOR, 1, false);
                 Supervisor supervisor = new Supervisor(cluster)) {
-            Program.Outcome drill = drill(kind);
+            Program.Outcome drill = drill(cluster);
 
             assertThat(drill.exitCode()).as(drill.output() + drill.errors()).isIn(0, 25);
             JsonNode report = new ObjectMapper().readTree(drill.output());
@@ -55,16 +42,14 @@ class DrillLifecycle {
                 assertThat(round.path("recovered_ms").isNumber()).isTrue();
                 assertThat(round.path("gap_ms").asLong()).isPositive();
             });
-            assertThat(supervisor.restarts()).isEqualTo(kind.equals("kill") ? 2 : 0);
+            assertThat(supervisor.restarts()).isEqualTo(2);
             assertThat(load.unsigned()).as("requests without a signature").isEmpty();
-            load.report("drill " + kind);
-        } finally {
-            first += HEIGHTS_APART;
+            load.report("drill");
         }
         cluster.awaitEqualLedgers(LIMIT);
     }
 
-    private static Program.Outcome drill(String kind) throws Exception {
+    private static Program.Outcome drill(ProcessCluster cluster) throws Exception {
         return VALIDATOR
                 .program()
                 .run(
@@ -72,12 +57,12 @@ class DrillLifecycle {
                         "drill",
                         "failover",
                         "--kind",
-                        kind,
+                        "kill",
                         "--rounds",
                         "2",
                         "--yes",
                         "--report",
-                        VALIDATOR.directory().resolve("drill-" + kind + ".json").toString(),
+                        VALIDATOR.directory().resolve("drill.json").toString(),
                         "--json",
                         "-c",
                         cluster.member("a").configuration().toString());

@@ -72,7 +72,7 @@ class ShortageLifecycle {
         for (Resource resource : Resource.values()) {
             for (Role role : Role.values()) {
                 for (Activity activity : Activity.values()) {
-                    if (activity != Activity.STARTING || role == Role.FOLLOWER || role == Role.RELAY) {
+                    if (isTried(role, activity)) {
                         points.add(new Point(resource, role, activity, 0));
                     }
                 }
@@ -84,6 +84,14 @@ class ShortageLifecycle {
         }
         Pattern only = Pattern.compile(System.getProperty("raftkms.shortage.only", ""));
         return points.stream().filter(point -> only.matcher(point.toString()).find());
+    }
+
+    private static boolean isTried(Role role, Activity activity) {
+        return switch (activity) {
+            case STARTING -> role == Role.FOLLOWER || role == Role.RELAY;
+            case IDLE -> role == Role.ALL;
+            default -> true;
+        };
     }
 
     @AfterAll

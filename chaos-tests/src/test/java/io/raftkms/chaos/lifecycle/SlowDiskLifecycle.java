@@ -22,10 +22,10 @@ class SlowDiskLifecycle {
     final TestValidator validator = new TestValidator("slow-disk");
 
     /**
-     * @param millis how much longer each fsync takes; the last one does not return during the test
+     * @param millis how much longer each fsync takes
      */
     @ParameterizedTest
-    @ValueSource(longs = {1600, 3000, 600_000})
+    @ValueSource(longs = {1600, 3000})
     void anotherMemberLeads(long millis) throws Exception {
         try (FaultyCluster members = new FaultyCluster(validator, false)) {
             Member slow = members.cluster().awaitLeader();

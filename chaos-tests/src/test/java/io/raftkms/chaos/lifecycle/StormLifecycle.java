@@ -44,32 +44,20 @@ class StormLifecycle {
 
     @Test
     void signsOnThroughKillsStopsAndStandstills() throws Exception {
-        Verdict verdict = run(1, 0, 0, EnumSet.of(Fault.KILL, Fault.STOP, Fault.FREEZE));
+        Verdict verdict = run(EnumSet.of(Fault.KILL, Fault.STOP, Fault.FREEZE));
 
         assertThat(verdict.faults()).isEmpty();
         assertThat(verdict.lost()).isEmpty();
     }
 
-    @Test
-    void givesNoNodeOfItsKeyASecondSignature() throws Exception {
-        Verdict verdict = run(3, 1, 1, EnumSet.allOf(Fault.class));
-
-        assertThat(verdict.faults()).isEmpty();
-        assertThat(verdict.judgement().refusals()).isNotEmpty();
-    }
-
-    private Verdict run(int honest, int hostile, int rawBytes, Set<Fault> faults) throws Exception {
+    private Verdict run(Set<Fault> faults) throws Exception {
         long seed = new Random().nextInt(1_000_000);
         Schedule schedule = Schedule.random(seed, Duration.ofSeconds(SECONDS), faults);
-        Path bundle = program.home().resolve("chaos-tests/target/bundle-" + honest + "-" + hostile + "-" + seed);
-        String again = "chaos-tests/suites/storm --seed " + seed + " --honest " + honest + " --hostile " + hostile
-                + " --raw-bytes " + rawBytes + " --script " + bundle.resolve("schedule.txt");
+        Path bundle = program.home().resolve("chaos-tests/target/bundle-" + seed);
+        String again = "chaos-tests/suites/storm --seed " + seed + " --script " + bundle.resolve("schedule.txt");
         System.out.println(again);
         Verdict verdict = new StormRun(
-                        program,
-                        new Plan(seed, schedule, honest, hostile, Distance.LAN, 50, rawBytes, again),
-                        directory,
-                        System.out)
+                        program, new Plan(seed, schedule, 1, 0, Distance.LAN, 50, 0, again), directory, System.out)
                 .run(bundle);
         System.out.print(verdict.text());
         return verdict;

@@ -123,6 +123,9 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         if (plan.honest() == 1 && plan.hostile() == 0) {
             judgement.refusals().forEach(refused -> faults.add("refused: " + refused));
         }
+        if (plan.hostile() > 0 && judgement.refusals().isEmpty()) {
+            faults.add("nothing was refused, although a node was hostile");
+        }
         if (plan.rawBytes() > 0 && judgement.rawBytes() == 0) {
             faults.add("no raw bytes were signed");
         }
