@@ -87,6 +87,41 @@ public final class Assessment {
         return chains().stream().filter(chain -> chain.chainState().expected()).toList();
     }
 
+    /** The chains of the released field {@code verdict}, ordered by id. Unlike {@link #expected}, it counts a sealed key in a file. */
+    List<ChainStatus> due() {
+        return judges().stream()
+                .filter(judge -> isDue(judge.evidence()) || new Inheritance(report, judge.evidence()).isAwaited())
+                .map(ChainJudge::status)
+                .toList();
+    }
+
+    /**
+     * Nobody waits for a chain that is prepared, or that no member has any more. A chain without an enrolled key is mistyped, or not set up
+     * yet, if only a minority has it, or if no node asks for it while its key signs on another chain.
+     */
+    private boolean isDue(ChainEvidence chain) {
+        if (chain.isDefined()) {
+            return !chain.isRemoved()
+                    && (!chain.unsealed().isEmpty() || new Inheritance(report, chain).awaitsRecovery());
+        }
+        if (chain.keys().stream().anyMatch(chain::isHeld)) {
+            return true;
+        }
+        if (!chain.unsealed().isEmpty()
+                && report.unusedKeys().stream().noneMatch(key -> key.chainId().equals(chain.id()))) {
+            return true;
+        }
+        boolean signsElsewhere = evidence().stream()
+                .filter(ChainEvidence::signs)
+                .flatMap(other -> other.keys().stream())
+                .anyMatch(chain::isHeld);
+
+        long able = report.answering().stream()
+                .filter(member -> !member.facts().keys().isEmpty())
+                .count();
+        return 2L * chain.holders().size() > able && (!signsElsewhere || chain.nodeAsks());
+    }
+
     /** How many nodes of a chain are down or behind while another one signs. */
     public int unfitStandbys(String chainId) {
         return judge(chainId).map(judge -> judge.unfitStandbys().size()).orElse(0);
@@ -203,13 +238,23 @@ public final class Assessment {
     /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
     public Optional<Problem> lostVotes() {
         return judges().stream()
-                .flatMap(judge -> judge.lostVotes().filter(why -> SigningVerdict.isExpected(report, judge.evidence())))
+                .flatMap(judge -> judge.lostVotes().filter(why -> isDue(judge.evidence())))
                 .findFirst()
                 .map(report::complete);
     }
 
+    /** An unfinished recovery is no part of {@link ClusterHealth}, because scripts wait for that before they finish it. */
+    public Optional<String> unhealthy() {
+        return report.health()
+                .fault()
+                .map(Problem::cause)
+                .or(() -> Optional.of(unfinishedRecoveries())
+                        .filter(ids -> !ids.isEmpty())
+                        .map(ids -> "the recovery is unfinished for " + String.join(", ", ids)));
+    }
+
     /** The chains of a lost cluster that have not returned, and are neither paused on purpose, sealed nor removed. */
-    public List<String> unfinishedRecoveries() {
+    List<String> unfinishedRecoveries() {
         return evidence().stream()
                 .filter(chain -> new Inheritance(report, chain).isRecoveryUnfinished())
                 .map(ChainEvidence::id)

@@ -22,7 +22,7 @@ public record ChainSummary(long signing, long total, String headline, String cau
         List<ChainStatus> others =
                 chains.stream().filter(chain -> !chain.signs()).toList();
         int signing = chains.size() - others.size();
-        String count = signing + " of " + chains.size() + " chains sign" + nilNote(chains);
+        String count = count(chains);
         if (chains.isEmpty()) {
             return because(ofNone(report), 0);
         }
@@ -47,10 +47,11 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 : String.join(", ", names);
     }
 
-    /** What follows a count of signing chains. */
-    static String nilNote(List<ChainStatus> chains) {
-        long count = chains.stream().filter(ChainStatus::votesNil).count();
-        return count == 0 ? "" : ", " + count + " of them only for nil";
+    /** {@code 38 of 40 chains sign}. */
+    static String count(List<ChainStatus> chains) {
+        long nil = chains.stream().filter(ChainStatus::votesNil).count();
+        return chains.stream().filter(ChainStatus::signs).count() + " of " + chains.size() + " chains sign"
+                + (nil == 0 ? "" : ", " + nil + " of them only for nil");
     }
 
     private static ChainSummary because(Problem why, int total) {

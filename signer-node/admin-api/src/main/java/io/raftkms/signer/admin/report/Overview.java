@@ -31,7 +31,7 @@ public record Overview(
         List<ChainStatus> chains = cluster.expected();
         List<ProblemReport> problems = cluster.problems();
         Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
-        ChainSummary count = report.summary();
+        long signing = chains.stream().filter(ChainStatus::signs).count();
         // Only a leader that answers says what it reads.
         long unwatched = chains.stream()
                 .flatMap(chain -> cluster.judge(chain.chainId()).stream())
@@ -40,10 +40,10 @@ public record Overview(
                 .count();
         return new Overview(
                 verdict.name(),
-                verdict + ": " + signing(report, count, chains) + notes(report.chains(), unwatched),
+                verdict + ": " + signing(report, chains) + notes(report.chains(), unwatched),
                 cluster(report),
-                count.signing(),
-                count.total(),
+                signing,
+                chains.size(),
                 problems,
                 unwatched);
     }
@@ -52,15 +52,15 @@ public record Overview(
         return Verdict.valueOf(verdict);
     }
 
-    private static String signing(ClusterReport report, ChainSummary count, List<ChainStatus> chains) {
-        if (count.total() == 0) {
+    private static String signing(ClusterReport report, List<ChainStatus> chains) {
+        if (chains.isEmpty()) {
             // Without a leader, a member may not have the log that defines the chains.
             return report.leader() == null
                     ? "member " + report.self() + " does not know yet which chains should sign"
                     : "no chain is set up to sign";
         }
-        if (count.total() > 1) {
-            return count.signing() + " of " + count.total() + " chains sign" + ChainSummary.nilNote(chains);
+        if (chains.size() > 1) {
+            return ChainSummary.count(chains);
         }
         ChainStatus only = chains.get(0);
         String verb = only.votesNil() ? " votes only for nil at " : " signs at ";

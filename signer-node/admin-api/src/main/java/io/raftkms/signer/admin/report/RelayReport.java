@@ -83,31 +83,21 @@ public record RelayReport(
 
     /** The same report, when this time has passed since it was heard. */
     public RelayReport after(long millis) {
-        return new RelayReport(
-                name,
-                address,
-                version,
-                millis,
-                certificateUntil,
-                links,
-                warnings,
-                instance,
-                process,
-                chains,
-                title,
-                tooOldFor,
-                authorities,
-                unreachable);
+        return with(address, millis, links, title);
     }
 
     RelayReport with(List<LinkFacts> now) {
+        return with(address, heardMs, now, title);
+    }
+
+    private RelayReport with(String address, long heardMs, List<LinkFacts> links, String title) {
         return new RelayReport(
                 name,
                 address,
                 version,
                 heardMs,
                 certificateUntil,
-                now,
+                links,
                 warnings,
                 instance,
                 process,
@@ -167,21 +157,7 @@ public record RelayReport(
                 .map(RelayReport::address)
                 .min(Comparator.naturalOrder())
                 .orElse(address);
-        return new RelayReport(
-                name,
-                first,
-                version,
-                heardMs,
-                certificateUntil,
-                links,
-                warnings,
-                instance,
-                process,
-                chains,
-                title,
-                tooOldFor,
-                authorities,
-                unreachable);
+        return with(first, heardMs, links, title);
     }
 
     /**
@@ -211,20 +187,6 @@ public record RelayReport(
                 .findFirst()
                 .orElse(WHERE.get(WHERE.size() - 1));
         String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
-        return new RelayReport(
-                name,
-                address,
-                version,
-                heardMs,
-                certificateUntil,
-                links,
-                warnings,
-                instance,
-                process,
-                chains,
-                own,
-                tooOldFor,
-                authorities,
-                unreachable);
+        return with(address, heardMs, links, own);
     }
 }

@@ -40,11 +40,7 @@ public record SigningVerdict(
     }
 
     static SigningVerdict of(ClusterReport report) {
-        List<ChainStatus> expected = report.assessment().judges().stream()
-                .filter(judge ->
-                        isExpected(report, judge.evidence()) || new Inheritance(report, judge.evidence()).isAwaited())
-                .map(ChainJudge::status)
-                .toList();
+        List<ChainStatus> expected = report.assessment().due();
         Optional<Problem> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report))
                 : expected.stream()
@@ -64,33 +60,6 @@ public record SigningVerdict(
         return trouble.map(why -> new SigningVerdict(
                         false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings, remedies))
                 .orElseGet(() -> new SigningVerdict(true, "SIGNING: " + positions, null, null, warnings, remedies));
-    }
-
-    /**
-     * Nobody waits for a chain that is prepared, or that no member has any more. A chain without an enrolled key is mistyped, or not set up
-     * yet, if only a minority has it, or if no node asks for it while its key signs on another chain.
-     */
-    static boolean isExpected(ClusterReport report, ChainEvidence chain) {
-        if (chain.isDefined()) {
-            return !chain.isRemoved()
-                    && (!chain.unsealed().isEmpty() || new Inheritance(report, chain).awaitsRecovery());
-        }
-        if (chain.keys().stream().anyMatch(chain::isHeld)) {
-            return true;
-        }
-        if (!chain.unsealed().isEmpty()
-                && report.unusedKeys().stream().noneMatch(key -> key.chainId().equals(chain.id()))) {
-            return true;
-        }
-        boolean signsElsewhere = report.assessment().evidence().stream()
-                .filter(ChainEvidence::signs)
-                .flatMap(other -> other.keys().stream())
-                .anyMatch(chain::isHeld);
-
-        long able = report.answering().stream()
-                .filter(member -> !member.facts().keys().isEmpty())
-                .count();
-        return 2L * chain.holders().size() > able && (!signsElsewhere || chain.nodeAsks());
     }
 
     static Advice line(Problem warning) {

@@ -240,8 +240,8 @@ final class StatusText {
     /** Adds who leads and why, which members never lead, and what differs between members. */
     private static void addPlaces(ClusterReport report, List<String> lines) {
         Map<String, MemberPlace> places = new LinkedHashMap<>();
-        for (ClusterReport.Member member : report.members()) {
-            if (member.facts() != null && member.facts().place() != null) {
+        for (ClusterReport.Member member : report.answering()) {
+            if (member.facts().place() != null) {
                 places.put(member.name(), member.facts().place());
             }
         }

@@ -1,11 +1,8 @@
 package io.raftkms.signer.daemon.admin;
 
-import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.report.ChainStatus;
-import io.raftkms.signer.admin.report.ClusterHealth;
-import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
@@ -37,7 +34,9 @@ final class StatusRoutes {
     }
 
     void addTo(Router router) {
-        AdminRoutes.read(router, "/healthz/cluster").handler(context -> answerHealth(context, fault(view.recent())));
+        AdminRoutes.read(router, "/healthz/cluster")
+                .handler(context ->
+                        answerHealth(context, view.recent().assessment().unhealthy()));
         AdminRoutes.read(router, "/healthz/member")
                 .handler(context -> Future.fromCompletionStage(
                                 view.report(), context.vertx().getOrCreateContext())
@@ -52,16 +51,6 @@ final class StatusRoutes {
                 .handler(context -> chain(context)
                         .ifPresent(chain ->
                                 AdminRoutes.send(context, new AdminReply(AdminReply.OK, AdminJson.bytes(chain)))));
-    }
-
-    /** An unfinished recovery is no part of {@link ClusterHealth}, because scripts wait for that before they finish it. */
-    private static Optional<String> fault(ClusterReport report) {
-        return report.health()
-                .fault()
-                .map(Problem::cause)
-                .or(() -> Optional.of(report.assessment().unfinishedRecoveries())
-                        .filter(chains -> !chains.isEmpty())
-                        .map(chains -> "the recovery is unfinished for " + String.join(", ", chains)));
     }
 
     /** The chain that the path names. If there is none, the request is answered here. */

@@ -12,12 +12,8 @@
  *     position: string | null, last_signed_ms: number | null, missed_blocks: number | null,
  *     checked_blocks: number | null, nodes: string[], cause: string | null, next: string | null, links: Link[]}} Chain
  * @typedef {{version: string, configuration: string | null,
- *     disk: {state: string, warning: string | null} | null,
- *     place: {drained: boolean, applied_index: number, drift: string[], never_leader: boolean,
- *         site: string | null, drill: {site: string, members: string[], seconds_left: number} | null,
- *         guesses: {chain_id: string, right: number, late: number, wrong: number}[] | null} | null,
- *     certificate: {warning: string | null} | null,
- *     commits: string[] | null, warnings: string[] | null}} Facts
+ *     place: {drained: boolean, applied_index: number, site: string | null,
+ *         guesses: {chain_id: string, right: number, late: number, wrong: number}[] | null} | null}} Facts
  * @typedef {{name: string, address: string, role: string, reachable: boolean, last_heard_ms: number | null,
  *     behind: number | null, witness: boolean, facts: Facts | null}} Member
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
