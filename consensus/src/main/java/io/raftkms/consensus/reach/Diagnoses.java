@@ -180,8 +180,9 @@ public final class Diagnoses {
                         + member + " does not trust, or the clock on " + host + " is wrong. Check that clock, and"
                         + " read the reason in the log of " + member);
             case NOT_READY ->
-                Advice.of(is + "running, but may be starting or busy. If this lasts, read the log of " + member
-                        + ", and check the load on both hosts");
+                Advice.of(is + "running, but calls fail or take too long. If this lasts, check the network between "
+                        + from + " and " + member
+                        + " for delay and packet loss, the load on both hosts, and the log of " + member);
             case CONNECTED -> Advice.NONE;
         };
     }

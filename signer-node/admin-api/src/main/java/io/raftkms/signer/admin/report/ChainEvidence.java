@@ -165,8 +165,24 @@ record ChainEvidence(
 
     /** Whether the last signature is a few blocks old at most, at the usual pace of the chain. */
     boolean keepsPace() {
-        long limit = Math.max(ALWAYS_RECENT_MS, RECENT_BLOCKS * nodes().blockMillis());
-        return lastSignedMs().filter(age -> age <= limit).isPresent();
+        return lastSignedMs().filter(age -> age <= recentMs()).isPresent();
+    }
+
+    private long recentMs() {
+        return Math.max(ALWAYS_RECENT_MS, RECENT_BLOCKS * nodes().blockMillis());
+    }
+
+    /** A link forgets its signatures when its process restarts. A single reservation can come from an imported state file. */
+    boolean hasSigned() {
+        return lastSignedMs().isPresent()
+                || inUse().stream().anyMatch(key -> key.reservations() > 1 && key.unconfirmed() == null);
+    }
+
+    /** Whether the newest block has the validator's vote, although it came long after the last signature on any link. */
+    boolean votesWithoutSignatures() {
+        long blockMs = observed.map(ChainObservation::blockAgeMillis).orElse(Long.MAX_VALUE);
+        return observedKeys().stream().anyMatch(key -> key.presentInARow() > 0)
+                && lastSignedMs().filter(age -> age - blockMs > recentMs()).isPresent();
     }
 
     /** Whether the chain waits for a transaction, and the node has voted for its newest block. */

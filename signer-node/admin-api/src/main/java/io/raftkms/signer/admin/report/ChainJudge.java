@@ -92,9 +92,12 @@ final class ChainJudge {
         return chain;
     }
 
-    /** Differs between chains that must not form a group: that would hide a measured cause, or a warning against wiping a node. */
+    /** Differs between chains that must not form a group: that would hide a step, a measured cause, or a warning against wiping a node. */
     String variant() {
         return status().reason() + " " + neededVote().isPresent() + " " + status().losesVotes() + " "
+                + status().remedies().stream()
+                        .map(step -> step.action() + step.optional())
+                        .toList()
                 + misses.measured()
                         .map(miss -> miss.cause() + " " + miss.explanation())
                         .filter(any -> status().missesBlocks());

@@ -168,15 +168,19 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                     Advice.of("wait a few seconds; if this persists, restart the node")
                             .then(restart));
         }
-        if (chain.lastSignedMs().isPresent()
+        boolean mayHang = chain.lastSignedMs().isPresent()
                 || chain.rpcTrouble().isPresent()
-                || chain.observedKeys().stream().anyMatch(key -> key.missedInARow() > 0)) {
+                || chain.observedKeys().stream().anyMatch(key -> key.missedInARow() > 0);
+        if (mayHang && !chain.votesWithoutSignatures()) {
+            String check =
+                    "read the node's log, and restart the node if it has hung. If it still works, check that the port leads to the node, and ";
             return why.and(
                     ": the port is silent, so the node may have hung",
-                    Advice.of(
-                                    "read the node's log, and restart the node if it has hung. If it still works, check that the port"
-                                            + " leads to the node, and permanently stop any other signer before the restart")
-                            .then(List.of(stop.asOptional(), restart)));
+                    chain.hasSigned()
+                            ? Advice.of(check + "what is connected to that port")
+                                    .then(restart)
+                            : Advice.of(check + "permanently stop any other signer before the restart")
+                                    .then(List.of(stop.asOptional(), restart)));
         }
         return why.and(
                 ": the port is silent, so the node may be connected to another signer, or may have hung",

@@ -59,8 +59,13 @@ final class RelayWarnings {
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
         // An older release refuses every admitted relay during its start, and a new member does until it has the log.
-        Optional<String> starting = there.stream().filter(connections::isYoung).findFirst();
-        if (seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && starting.isPresent()) {
+        Optional<String> starting = there.stream()
+                .filter(name -> connections.isYoung(name)
+                        || !connections.hasStartedRaft(name).orElse(true))
+                .findFirst();
+        boolean fitsStart =
+                seen.stage() == ConnectionStage.CERTIFICATE_REFUSED || seen.stage() == ConnectionStage.NOT_READY;
+        if (fitsStart && starting.isPresent()) {
             return ProblemKind.MEMBER_STARTING.seen(
                     "member " + starting.get() + " is starting, and does not accept " + relay + " yet",
                     "wait a few seconds");

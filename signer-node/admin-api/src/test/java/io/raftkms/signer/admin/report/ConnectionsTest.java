@@ -233,17 +233,36 @@ class ConnectionsTest {
                 .containsExactly("member_silent");
     }
 
-    @Test
-    void startingMemberIsNoReasonToDoubtTheCertificateOfARelay() {
+    @ParameterizedTest
+    @EnumSource(
+            value = ConnectionStage.class,
+            names = {"CERTIFICATE_REFUSED", "NOT_READY"})
+    void startOfAMemberExplainsTheFailuresOfARelayOnlyWhileItLasts(ConnectionStage stage) {
         cluster.hear(new RelayReportBuilder("r", "10.0.0.5", "1")
-                .unreachable(List.of(new ProbedPort("c", 26671, false, "certificate_refused", "")))
+                .unreachable(List.of(new ProbedPort("c", 26671, false, stage.name(), "")))
                 .build());
 
         cluster.reach("c", fine(2000, 1000L));
         assertThat(problems()).map(ProblemReport::code).containsExactly("member_starting");
 
+        cluster.reach("c", fine(LONG, null));
+        assertThat(problems()).map(ProblemReport::code).containsExactly("member_starting");
+
         cluster.reach("c", fine(600_000, 600_000L));
         assertThat(problems()).map(ProblemReport::code).containsExactly("connection");
+    }
+
+    @Test
+    void failingCallsToAMemberThatHasRunForLongPointAtTheNetwork() {
+        cluster.hear(new RelayReportBuilder("r", "10.0.0.5", "1")
+                .unreachable(List.of(new ProbedPort("c", 26671, false, "not_ready", "")))
+                .build());
+        cluster.reach("b", failing(LONG, peer(ConnectionStage.NOT_READY))).reach("c", fine(LONG, LONG));
+
+        assertThat(problems())
+                .hasSize(2)
+                .allSatisfy(problem ->
+                        assertThat(problem.next()).contains("network").doesNotContain("starting"));
     }
 
     @Test

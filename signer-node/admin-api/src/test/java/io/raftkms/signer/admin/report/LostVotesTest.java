@@ -12,6 +12,7 @@ import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.NodeFacts;
+import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -200,6 +201,42 @@ class LostVotesTest {
                 .doesNotContain("waiting for c");
     }
 
+    @Test
+    void votesLongAfterTheLastSignaturePointAtAnotherSigner() {
+        observe(PRESENT, NodeFacts.UNKNOWN);
+        silenceFor(3_000);
+        assertHangs();
+
+        silenceFor(60_000);
+        assertThat(cluster.steps()).containsExactly("STOP_OTHER_SIGNER", "RESTART_NODE");
+
+        cluster.observed =
+                List.of(new ChainObservation(CHAIN, 200L, 59_000L, false, null, false, null, List.of(PRESENT)));
+        assertHangs();
+    }
+
+    @Test
+    void nodeThatHasNeverSignedHereMayHaveItsOldSigner() {
+        cluster.keys.set(0, ReportSketch.key(new LedgerReport.Mark(200, 0, "precommit"), 1, "enrolled", false, false));
+        cluster.relays.put("val-1", new LinkFactsBuilder(CHAIN, NODE, "handshake").build());
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        assertThat(problem().remedies()).map(RemedyReport::action).containsExactly("stop_other_signer", "restart_node");
+        assertThat(cluster.steps()).containsExactly("RESTART_NODE");
+        String mayHang = problem().group();
+
+        observe(PRESENT, NodeFacts.UNKNOWN);
+        assertThat(problem().group())
+                .as("a screen shows only the first advice of a group")
+                .isNotEqualTo(mayHang);
+    }
+
+    private void silenceFor(long millis) {
+        MemberFacts.Answers last = new MemberFacts.Answers(millis, 0, 0, null, false, null);
+        cluster.relays.put(
+                "val-1",
+                new LinkFactsBuilder(CHAIN, NODE, "handshake").answers(last).build());
+    }
+
     @ParameterizedTest
     @ValueSource(doubles = {0.1, 0.4})
     void quietChainAndLateValidatorsAreNamedWithTheWayToTell(double share) {
@@ -220,6 +257,8 @@ class LostVotesTest {
     private void assertHangs() {
         assertThat(problem().cause()).contains("hung");
         assertThat(cluster.steps()).containsExactly("RESTART_NODE");
+        assertThat(problem().remedies()).map(RemedyReport::action).containsExactly("restart_node");
+        assertThat(problem().next()).doesNotContain("other signer");
     }
 
     private ProblemReport problem() {

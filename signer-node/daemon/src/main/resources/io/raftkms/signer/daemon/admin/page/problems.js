@@ -93,7 +93,7 @@ function ofProblem(problem, status) {
     shade: problem.verdict === 'DOWN' ? 'bad' : 'warn',
     cause: chain === undefined ? '' : problem.cause,
     help: problem.next === null ? '' : `To do: ${problem.next}`,
-    losesVotes: chain?.loses_votes ?? false,
+    losesVotes: chain?.loses_votes ?? problem.verdict === 'DOWN',
   };
 }
 
