@@ -206,18 +206,28 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         }
 
         private static Optional<RawLine> next(InputStream in, long number) throws IOException {
-            ByteArrayOutputStream line = new ByteArrayOutputStream(1024);
-            int next = in.read();
-            if (next < 0) {
-                return Optional.empty();
-            }
-            for (; next >= 0 && next != '\n'; next = in.read()) {
+            byte[] piece = new byte[1024];
+            ByteArrayOutputStream line = new ByteArrayOutputStream(piece.length);
+            while (true) {
+                in.mark(piece.length);
+                int read = in.read(piece);
+                if (read < 0) {
+                    return line.size() == 0
+                            ? Optional.empty()
+                            : Optional.of(new RawLine(number, line.toByteArray(), false));
+                }
+                int end = 0;
+                while (end < read && piece[end] != '\n') {
+                    end++;
+                }
                 // One byte more than allowed is enough to see that a line is too long; the rest is skipped.
-                if (line.size() <= MAX_BYTES) {
-                    line.write(next);
+                line.write(piece, 0, Math.min(end, MAX_BYTES + 1 - line.size()));
+                if (end < read) {
+                    in.reset();
+                    in.skipNBytes(end + 1L);
+                    return Optional.of(new RawLine(number, line.toByteArray(), true));
                 }
             }
-            return Optional.of(new RawLine(number, line.toByteArray(), next == '\n'));
         }
     }
 
