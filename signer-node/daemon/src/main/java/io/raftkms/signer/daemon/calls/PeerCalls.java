@@ -244,7 +244,7 @@ public final class PeerCalls {
     public static final PeerCall<JournalPage, Boolean> JOURNAL = new PeerCall<>(
             "page of a journal",
             Marker.beforeBody("journal "),
-            jsonObject(JournalPage.class),
+            new Codec<>(AdminJson::compact, jsonObject(JournalPage.class).reader()),
             STORED,
             Right.voterWithKeys(caller -> false),
             false);

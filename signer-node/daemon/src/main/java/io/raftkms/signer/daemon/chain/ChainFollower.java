@@ -210,14 +210,12 @@ final class ChainFollower {
      */
     private void check(boolean leads) throws InterruptedException {
         check.remember();
-        if (leads && !state.is(Mode.IDLE) && shared.budget().isSuspended()) {
-            return;
-        }
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && check.keys().isEmpty());
         boolean looks = own.isDue(check.signedHeight()) && !check.keys().isEmpty();
         state.begin(check.signedHeight(), halt.usual());
-        boolean mustLook = state.mustLook();
+        boolean mustLook =
+                state.mustLook() && (state.is(Mode.IDLE) || shared.budget().takeLook());
         boolean follows = state.is(Mode.FOLLOWING);
         if (!reads) {
             stopReading();

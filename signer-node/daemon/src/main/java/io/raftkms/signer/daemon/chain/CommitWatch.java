@@ -78,9 +78,9 @@ public final class CommitWatch {
                 clock);
     }
 
-    /** @param briefly holds for some seconds at most. Meanwhile, only a new leader's first look at each chain is made */
-    public void yieldWhile(BooleanSupplier briefly) {
-        shared.budget().suspendWhile(briefly);
+    /** In an overload, little is read besides each chain's newest commits. */
+    public void yieldWhile(BooleanSupplier overloaded) {
+        shared.budget().yieldWhile(overloaded);
     }
 
     /** Problems for the status, in the order of the chains; none if nothing is wrong. */
@@ -143,9 +143,8 @@ public final class CommitWatch {
         return Optional.ofNullable(chains.get(chainId)).map(ChainFollower::skippedBlocks);
     }
 
-    /** Whether votes have waited in the last second. */
-    public boolean votesWait() {
-        return shared.budget().isTight();
+    public boolean isOverloaded() {
+        return shared.budget().isOverloaded();
     }
 
     public boolean mayReadSkipped() {

@@ -12,51 +12,59 @@ final class ReadBudget {
     /** Enough for a few fast chains, so that a small cluster does not lag. Also the growth in each round. */
     static final int LEAST = 20;
 
+    /** Keeps the record moving, so that a lasting overload is still reported. */
+    static final int IN_OVERLOAD = 2;
+
     private static final int MOST = 400;
     private static final int MOST_SPARE = 40;
     private static final int SMALLEST_SHARE = 4;
 
     private final BooleanSupplier votesWait;
-    private volatile BooleanSupplier suspended = () -> false;
+    private volatile BooleanSupplier overloaded = () -> false;
     private int size = MOST;
     private int share;
     private long left;
     private long spare;
+    private long looks;
 
     /** @param votesWait whether votes have waited since its last call */
     ReadBudget(BooleanSupplier votesWait) {
         this.votesWait = votesWait;
     }
 
-    void suspendWhile(BooleanSupplier condition) {
-        suspended = condition;
+    void yieldWhile(BooleanSupplier condition) {
+        overloaded = condition;
     }
 
-    synchronized boolean isTight() {
-        return size == LEAST;
-    }
-
-    boolean isSuspended() {
-        return suspended.getAsBoolean();
+    boolean isOverloaded() {
+        return overloaded.getAsBoolean();
     }
 
     /** Returns whether votes have waited. */
     synchronized boolean beginRound(int chains) {
-        size = votesWait.getAsBoolean() ? LEAST : Math.min(MOST, size + LEAST);
+        boolean waited = votesWait.getAsBoolean();
+        size = isOverloaded() || waited ? LEAST : Math.min(MOST, size + LEAST);
         spare = Math.min(left, Math.min(size, MOST_SPARE));
         // A slow node must not hold the few reads that all chains have.
         share = size == LEAST ? Math.max(SMALLEST_SHARE, size / Math.max(1, chains)) : size;
         left = size;
+        looks = chains / FollowerState.LOOK.toSeconds() + 1;
         return size == LEAST;
     }
 
     /** For a read of an old block, which gets only what the last round has left over. */
     synchronized boolean takeSpare() {
-        return !isSuspended() && spare-- > 0;
+        return !isOverloaded() && spare-- > 0;
+    }
+
+    /** Chains that began to lag together are overdue together. An overload spreads their looks over one more interval. */
+    synchronized boolean takeLook() {
+        return looks-- > 0 || !isOverloaded();
     }
 
     /** Returns how many of the wanted reads may be made. */
     synchronized long take(long wanted) {
+        left = isOverloaded() ? Math.min(left, IN_OVERLOAD) : left;
         long granted = Math.max(0, Math.min(wanted, Math.min(share, left)));
         left -= granted;
         return granted;

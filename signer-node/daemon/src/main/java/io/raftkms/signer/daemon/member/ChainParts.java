@@ -41,7 +41,7 @@ record ChainParts(
                 startup.clock(),
                 ChainTasks.threads("commit-reader"),
                 signing.times().load()::votesWait);
-        commits.yieldWhile(signing.times().load()::isColdAndBusy);
+        commits.yieldWhile(signing.times().load()::isOverloaded);
         MissedBlocks missed = new MissedBlocks(
                 cluster.member(),
                 signing.readers(),

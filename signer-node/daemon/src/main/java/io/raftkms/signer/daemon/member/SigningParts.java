@@ -8,6 +8,7 @@ import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.GuessReturns;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.chain.HostLoad;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.VoteLoad;
 import io.raftkms.signer.daemon.chain.VotingShare;
@@ -117,7 +118,10 @@ record SigningParts(
                 cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
         RequestJournal journal = RequestJournal.ofMember(member.self().name(), System::nanoTime);
         PeriodicCheck.start(cluster.ticks(), RequestJournal.TICK, "the journal of requests", journal::tick);
-        Times times = new Times(metrics, journal, new VoteLoad(System::nanoTime));
+        Times times = new Times(
+                metrics,
+                journal,
+                new VoteLoad(System::nanoTime, new HostLoad(HostLoad.COUNTERS, System::nanoTime)::isSaturated));
         LeaderSigning leader = new LeaderSigning(
                 member,
                 release,

@@ -164,7 +164,9 @@ final class ChainRecorder {
                 .map(miss -> new MissJudge.Fault(MissCause.ofWord(miss.cause()), endMs - SETTLE_MS, endMs))
                 .filter(last -> last.isOfSigner() || last.cause() == MissCause.NODE)
                 .findFirst();
-        recallLastVotes();
+        if (!first.mark().hasVote() || around.mayRead()) {
+            recallLastVotes();
+        }
     }
 
     private void offer(ReadBlock block) {

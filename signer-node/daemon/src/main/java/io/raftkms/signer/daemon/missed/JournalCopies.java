@@ -25,7 +25,7 @@ public final class JournalCopies {
     private final ClusterMember member;
     private final MemberObserver observer;
     /** Completes with the beginning of a member's next page, when that page may be sent. */
-    private final Map<MemberId, CompletableFuture<Long>> next = new HashMap<>();
+    private final Map<MemberId, CompletableFuture<JournalCursor>> next = new HashMap<>();
 
     public JournalCopies(ClusterMember member, MemberObserver observer, PeerDispatcher calls) {
         this.member = member;
@@ -40,14 +40,15 @@ public final class JournalCopies {
                 .toList();
         next.keySet().retainAll(voters);
         for (MemberId other : voters) {
-            CompletableFuture<Long> from = next.getOrDefault(other, CompletableFuture.completedFuture(0L));
+            CompletableFuture<JournalCursor> from =
+                    next.getOrDefault(other, CompletableFuture.completedFuture(JournalCursor.START));
             if (from.isDone() && !other.equals(member.self()) && voters.contains(member.self())) {
                 send(other, from.join());
             }
         }
     }
 
-    private void send(MemberId other, long from) {
+    private void send(MemberId other, JournalCursor from) {
         JournalPage page = observer.ownPage(from);
         if (!page.isEmpty()) {
             next.put(
@@ -55,10 +56,11 @@ public final class JournalCopies {
                     PeerCalls.JOURNAL
                             .ask(member, other, page, ANSWER)
                             .thenCompose(taken -> taken
-                                    ? CompletableFuture.completedFuture(page.next())
-                                    : new CompletableFuture<Long>()
-                                            .completeOnTimeout(from, AFTER_DECLINE.toMillis(), TimeUnit.MILLISECONDS))
-                            .exceptionally(failed -> from));
+                                    ? CompletableFuture.completedFuture(from.delivered(page))
+                                    : new CompletableFuture<JournalCursor>()
+                                            .completeOnTimeout(
+                                                    from.failed(), AFTER_DECLINE.toMillis(), TimeUnit.MILLISECONDS))
+                            .exceptionally(failure -> from.failed()));
         }
     }
 }

@@ -73,8 +73,8 @@ public final class MemberObserver {
         return page.isEmpty() || unread.offer(Map.entry(page, journal.nowMs()));
     }
 
-    JournalPage ownPage(long from) {
-        return journal.page(from, JournalPage.MOST_ENTRIES, admitted);
+    JournalPage ownPage(JournalCursor cursor) {
+        return journal.page(cursor.from(), cursor.most(), admitted);
     }
 
     private void readPages() {

@@ -242,6 +242,7 @@ final class MissJudge {
                     .map(Fault::cause);
             Optional<MissFinding> outage = outage(blamed);
             Optional<MissFinding> seen = outage.or(this::slowness);
+            MissFinding found = seen.orElseGet(this::ofSilence);
             boolean recovering = outage.isEmpty()
                     && seen.isPresent()
                     && blamed.isPresent()
@@ -250,7 +251,7 @@ final class MissJudge {
                 Fault last = recent.get();
                 if (last.cause() == MissCause.NODE
                         && seen.isEmpty()
-                        && ofSilence().reason() == MissReason.NOT_OBSERVED
+                        && found.reason() == MissReason.NOT_OBSERVED
                         && isConnected(window.middle())) {
                     // In a long outage, the requests from its beginning are forgotten.
                     fault = Optional.of(new Fault(MissCause.NODE, last.fromMs(), window.toMs()));
@@ -261,12 +262,11 @@ final class MissJudge {
                 if (last.isOfSigner() && resumed) {
                     return new MissFinding(last.cause(), MissReason.CATCHING_UP, null, null);
                 }
-                if (resumed && (recovering || ofSilence().cause() != last.cause())) {
+                if (resumed && (recovering || found.cause() != last.cause())) {
                     MissReason either = silence.isMeasured() ? MissReason.NODE_UNREACHABLE : MissReason.NODE_OR_NETWORK;
                     return last.cause() == MissCause.NODE ? ofNode() : MissFinding.of(either);
                 }
             }
-            MissFinding found = seen.orElseGet(this::ofSilence);
             if (found.reason() != MissReason.NOT_OBSERVED) {
                 long since = recent.filter(one -> one.cause() == found.cause())
                         .map(Fault::fromMs)

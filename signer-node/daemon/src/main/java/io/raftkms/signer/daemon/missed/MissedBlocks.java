@@ -52,7 +52,7 @@ public final class MissedBlocks {
     /** For all chains together, because these calls share their connections with signatures. */
     private static final int QUESTIONS_A_SECOND = 8;
     /** Under overload, judging the missed blocks must not cause more of them. */
-    private static final int WHILE_VOTES_WAIT = 2;
+    private static final int IN_OVERLOAD = 1;
 
     /** If the disk hangs, further pages are dropped. */
     private static final int WAITING_FOR_DISK = 2048;
@@ -95,7 +95,7 @@ public final class MissedBlocks {
         this.commits = commits;
         this.observer = observer;
         this.nanoTime = nanoTime;
-        this.fewQuestions = new RateLimit(WHILE_VOTES_WAIT, WHILE_VOTES_WAIT, nanoTime.getAsLong());
+        this.fewQuestions = new RateLimit(IN_OVERLOAD, IN_OVERLOAD, nanoTime.getAsLong());
         this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
         this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
         this.week = new SharedWeek(member, files, shared, this::recent, nanoTime);
@@ -187,7 +187,7 @@ public final class MissedBlocks {
     }
 
     private synchronized boolean takeQuestion() {
-        return (commits.votesWait() ? fewQuestions : questions).tryTake(nanoTime.getAsLong());
+        return (commits.isOverloaded() ? fewQuestions : questions).tryTake(nanoTime.getAsLong());
     }
 
     private long nowMs() {

@@ -24,6 +24,7 @@ import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.ToRelay;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.daemon.missed.JournalCursor;
 import io.raftkms.signer.home.relay.SavedMembers;
 import io.raftkms.signer.signing.leader.RelayTarget;
 import io.raftkms.signer.signing.leader.RelayTargets;

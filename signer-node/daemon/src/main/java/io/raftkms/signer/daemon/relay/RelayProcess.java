@@ -38,6 +38,7 @@ import io.raftkms.signer.daemon.metrics.CollectorPauses;
 import io.raftkms.signer.daemon.metrics.LinkMetrics;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricRegistry;
+import io.raftkms.signer.daemon.missed.JournalCursor;
 import io.raftkms.signer.daemon.missed.RequestJournal;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.RelayNodes;
@@ -272,7 +273,7 @@ public final class RelayProcess implements AutoCloseable {
             members.linked(networks);
         }));
         members.start(
-                cursor -> new FromRelay(
+                (JournalCursor cursor) -> new FromRelay(
                                 version,
                                 LinkFacts.of(handedOver.orElseGet(links::status), clock.instant()),
                                 warnings(members.warningsForMembers()),

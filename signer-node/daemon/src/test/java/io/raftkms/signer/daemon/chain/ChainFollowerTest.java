@@ -21,7 +21,9 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -167,11 +169,30 @@ class ChainFollowerTest {
     }
 
     @Test
-    void watchThatYieldsToVotesSaysSoAndStillChecksTheNewestCommits() {
+    void overloadSpreadsTheOverdueLooksAndThenLiftsItself() {
+        AtomicBoolean overloaded = new AtomicBoolean(true);
+        ReadBudget budget = new ReadBudget(() -> false);
+        budget.yieldWhile(overloaded::get);
+        budget.beginRound(80);
+
+        assertThat(Stream.generate(budget::takeLook).limit(80).filter(granted -> granted))
+                .hasSize(6);
+        assertThat(List.of(budget.take(30), budget.take(30))).containsExactly(2L, 0L);
+
+        overloaded.set(false);
+        budget.beginRound(80);
+        assertThat(Stream.generate(budget::takeLook).limit(80)).containsOnly(true);
+        assertThat(budget.take(30)).isEqualTo(30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void watchThatYieldsToVotesSaysSoAndStillChecksTheNewestCommits(boolean overloaded) {
         chain.watch(List.of(node.uri()), List.of());
         sign(8, 1);
         pass(3);
         chain.votesWait = true;
+        chain.overloaded = overloaded;
         node.calls.set(0);
 
         for (int second = 0; second <= FollowerState.LOOK.toSeconds(); second++) {
@@ -184,12 +205,13 @@ class ChainFollowerTest {
             chain.checkAfterASecond();
         }
 
-        assertThat(node.calls.get()).isLessThan(17L * ReadBudget.LEAST);
+        assertThat(node.calls.get()).isLessThan(17L * (overloaded ? ReadBudget.IN_OVERLOAD + 1 : ReadBudget.LEAST));
         assertThat(chain.codes()).contains("commit_check_lags");
         assertThat(chain.state().pausedForSecondSigner()).isTrue();
 
         chain.votesWait = false;
-        pass(3);
+        chain.overloaded = false;
+        pass(overloaded ? 5 : 3);
         assertThat(chain.codes()).doesNotContain("commit_check_lags");
         assertThat(chain.blocks().get(0).height()).isEqualTo(height - 1);
     }

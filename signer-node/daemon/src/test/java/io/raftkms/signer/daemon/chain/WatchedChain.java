@@ -55,6 +55,7 @@ final class WatchedChain implements AutoCloseable {
     long first = FIRST;
 
     boolean votesWait;
+    boolean overloaded;
     Clock clock = CLOCK;
 
     private final RelayedRpc relay =
@@ -112,6 +113,7 @@ final class WatchedChain implements AutoCloseable {
                 clock,
                 Runnable::run,
                 () -> votesWait);
+        watch.yieldWhile(() -> overloaded);
         watch.check();
     }
 

@@ -147,7 +147,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
         }
 
         void copyTo(Member other) {
-            JournalPage page = observer.ownPage(copiedUpTo);
+            JournalPage page = observer.ownPage(new JournalCursor(copiedUpTo, JournalPage.MOST_ENTRIES));
             other.observer.receive(page);
             copiedUpTo = page.next();
         }
