@@ -305,8 +305,10 @@ final class ChainFollower {
         if (state.is(Mode.FOLLOWING)) {
             return;
         }
-        if (mustLook || state.is(Mode.FAILING) || shared.budget().take(1) > 0) {
-            poll(mustLook);
+        // A status alone does not show that commits can be read again.
+        boolean urgent = mustLook || state.is(Mode.FAILING);
+        if (urgent || shared.budget().take(1) > 0) {
+            poll(urgent);
             worked();
         } else {
             state.denied();

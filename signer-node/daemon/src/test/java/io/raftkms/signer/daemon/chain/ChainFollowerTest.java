@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,6 +159,40 @@ class ChainFollowerTest {
         overload(8);
 
         assertThat(chain.codes()).contains("commit_check_lags");
+    }
+
+    @Test
+    void failingCommitsStayReportedWhileOtherChainsUseUpTheBudget() {
+        chain.enrolUnconfirmed(FIRST - 1);
+        ChainReaders readers = chain.readers(List.of(node.uri()), List.of());
+        ReadBudget empty = new ReadBudget(() -> true);
+        ChainFollower follower = new ChainFollower(
+                readers.all(any -> true).get(0),
+                new BlockHistory(WatchedChain.CHAIN, chain.nanos::get),
+                new ChainFollower.Shared(
+                        readers,
+                        Runnable::run,
+                        empty,
+                        new LedgerCalls(chain.member),
+                        (id, result) -> new LongAdder(),
+                        chain.nanos::get,
+                        chain.clock),
+                true);
+        ChainTasks tasks = new ChainTasks("the commit check", Runnable::run);
+        follower.start(tasks, true);
+        node.fail("/commit");
+
+        for (int second = 0; second < 90; second++) {
+            reach(++height, node);
+            chain.passSecond();
+            follower.start(tasks, true);
+            if (second >= 40) {
+                assertThat(follower.warnings())
+                        .as("second %d", second)
+                        .extracting(problem -> problem.code().word())
+                        .containsExactly("rpc_failing");
+            }
+        }
     }
 
     @Test
