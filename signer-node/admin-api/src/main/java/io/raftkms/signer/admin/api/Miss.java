@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,6 +37,15 @@ public record Miss(
     public static final String BLOCK = "block";
     public static final String PROPOSAL = "proposal";
     public static final String NOT_SEEN = "not_seen";
+
+    private static final List<String> WITHOUT_PART = Stream.of(
+                    MissReason.NO_LEADER,
+                    MissReason.REFUSED,
+                    MissReason.CATCHING_UP,
+                    MissReason.NODE_UNREACHABLE,
+                    MissReason.NOT_OBSERVED)
+            .map(MissReason::word)
+            .toList();
 
     public Miss {
         Objects.requireNonNull(kind);
@@ -133,8 +143,14 @@ public record Miss(
 
     /** The reasons, the part and the code, for people. */
     public String explanation() {
-        return reasons.stream().map(MissReason::textOf).collect(Collectors.joining("; "))
-                + (part == null ? "" : " (" + part + ")")
+        // A joined row keeps its first part.
+        String ofPart = reasons.stream()
+                .min(Comparator.comparing(WITHOUT_PART::contains))
+                .orElse("");
+        return reasons.stream()
+                        .map(word -> MissReason.textOf(word)
+                                + (part != null && word.equals(ofPart) ? " (" + part + ")" : ""))
+                        .collect(Collectors.joining("; "))
                 + (code == null ? "" : " [" + code + "]");
     }
 }

@@ -35,6 +35,9 @@ final class ChainPace {
     /** Waits differ by about this much on a healthy host. */
     private static final long NOISE_MS = 100;
 
+    /** CometBFT's default {@code timeout_commit}. */
+    private static final long DEFAULT_WAIT_MS = 1_000;
+
     private static final int MOST_PROPOSERS = 1000;
 
     /** By address, how many more of its last blocks left out a single vote than included it. */
@@ -164,11 +167,17 @@ final class ChainPace {
         return waitedMs < blockMs / 2 && 2 * waitedMs <= 3 * includedWaitMs.orElse(0);
     }
 
+    /** Whether the included votes are known to have waited far less. */
+    boolean isUnusual(long waitedMs) {
+        return includedWaitMs.isPresent() && waitedMs >= 2 * (includedWaitMs.getAsLong() + NOISE_MS);
+    }
+
     /**
      * The sum of the waits at one height that explains a miss. RPC does not show how long proposers wait for late votes. So this is
-     * a quarter of the block time, or less if the included votes have waited far less.
+     * a quarter of the block time, or less if the included votes have waited far less or none was included.
      */
     long allowedWaitMs() {
-        return Math.min(blockMs / 4, 2 * includedWaitMs.orElse(blockMs) + Math.max(NOISE_MS, blockMs / 10));
+        long aboveIncludedMs = 2 * includedWaitMs.orElse(blockMs) + Math.max(NOISE_MS, blockMs / 10);
+        return Math.min(blockMs / 4, isExact() ? aboveIncludedMs : DEFAULT_WAIT_MS);
     }
 }

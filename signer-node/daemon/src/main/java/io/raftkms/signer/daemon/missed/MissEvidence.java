@@ -125,6 +125,12 @@ final class MissEvidence {
                 .map(Condition::state);
     }
 
+    boolean isLeaderless(long ms) {
+        return leaderAt(ms)
+                .filter(state -> state != ObservedState.LEADING && state != ObservedState.FOLLOWING)
+                .isPresent();
+    }
+
     Optional<Condition> linkAt(long ms) {
         return best(members.stream().flatMap(member -> member.link().stream()), ms);
     }

@@ -95,7 +95,8 @@ final class MissJudge {
     /** @param read the blocks by height, for this block's neighbours */
     List<Miss> judge(ReadBlock block, Map<Long, ReadBlock> read) {
         List<Miss> misses = new ArrayList<>();
-        lostProposal(block, Optional.ofNullable(read.get(block.height() - 1)))
+        Optional<ReadBlock> before = Optional.ofNullable(read.get(block.height() - 1));
+        lostProposal(block, before)
                 .ifPresent(lost -> misses.add(
                         lost.miss(Miss.PROPOSAL, lost.whyFailed().orElse(MissFinding.of(MissReason.SIGNED_IN_TIME)))));
         if (block.absent().isEmpty()) {
@@ -109,12 +110,15 @@ final class MissJudge {
                 && (vote.askedInTime()
                         ? notIncluded.reason() != MissReason.SIGNED_IN_TIME
                         : fault.isEmpty() && vote.window.length() < pace.blockMs() && pace.manyMissed(block));
+        boolean inARow = before.flatMap(ReadBlock::absent).isPresent()
+                || next.flatMap(ReadBlock::absent).isPresent();
         MissFinding found = byOthers
                 ? notIncluded
                 : vote.whyFailed()
                         .or(() -> next.filter(one ->
                                         one.absent().isPresent() && vote(one).hasNodeStopped())
                                 .map(stopped -> MissFinding.of(MissReason.SIGNATURE_UNUSED)))
+                        .or(() -> inARow ? vote.unusualWait() : Optional.empty())
                         .orElse(notIncluded);
         misses.add(vote.miss(Miss.BLOCK, found));
         return misses;
@@ -211,6 +215,11 @@ final class MissJudge {
             return waitedMs >= (nodeKeptUp ? pace.allowedWaitMs() : pace.blockMs());
         }
 
+        /** A chain with slow blocks may still wait only briefly for votes. Beside a single miss, such a wait can be chance. */
+        Optional<MissFinding> unusualWait() {
+            return pace.isUnusual(waitedMs) ? Optional.of(node.slowestPart(waits)) : Optional.empty();
+        }
+
         boolean hasNodeStopped() {
             return needed.stream().noneMatch(one -> one.arrivedMs() < window.fromMs() + pace.blockMs() / 2)
                     && outage(Optional.empty())
@@ -247,11 +256,16 @@ final class MissJudge {
                     && seen.isPresent()
                     && blamed.isPresent()
                     && blamed.get() != seen.get().cause();
-            if (recent.isPresent() && (recovering || seen.isEmpty())) {
+            boolean staysLate = blamed.isEmpty()
+                    && recent.filter(one -> one.isOfSigner() && gainsNothingSince(one.toMs()))
+                            .isPresent();
+            if (recent.isPresent() && !staysLate && (recovering || seen.isEmpty())) {
                 Fault last = recent.get();
                 if (last.cause() == MissCause.NODE
                         && seen.isEmpty()
-                        && found.reason() == MissReason.NOT_OBSERVED
+                        && (found.reason() == MissReason.NOT_OBSERVED
+                                || (found.reason() == MissReason.NODE_OR_NETWORK
+                                        && silence.before().isEmpty()))
                         && isConnected(window.middle())) {
                     // In a long outage, the requests from its beginning are forgotten.
                     fault = Optional.of(new Fault(MissCause.NODE, last.fromMs(), window.toMs()));
@@ -276,6 +290,11 @@ final class MissJudge {
             return found;
         }
 
+        /** A node that catches up is faster than its chain, unless the chain is about as fast as gossip. */
+        private boolean gainsNothingSince(long ms) {
+            return node.blockMs(block.height(), ms) >= Math.max(pace.blockMs(), 2 * GOSSIP_MS);
+        }
+
         private Optional<MissFinding> outage(Optional<MissCause> blamed) {
             // An ordinary change of leader does not take over the blame for another part's fault.
             long lastingMs = blamed.filter(cause -> cause != MissCause.CLUSTER).isPresent() ? ELECTION_MS : 0;
@@ -285,7 +304,8 @@ final class MissJudge {
                             when(node.name() == null && waits.isEmpty() && window.shows(syncingAt), MissReason.SYNCING))
                     .or(() -> stillHangs() ? Optional.of(ofNode()) : Optional.empty())
                     .or(() -> when(
-                            window.shows(ms -> isLeaderless(ms) && isLeaderless(ms + lastingMs)), MissReason.NO_LEADER))
+                            window.shows(ms -> evidence.isLeaderless(ms) && evidence.isLeaderless(ms + lastingMs)),
+                            MissReason.NO_LEADER))
                     // A relay needs a moment to find members that were away.
                     .or(() -> link(ObservedState.RELAY_SILENT, MissReason.RELAY_SILENT)
                             .filter(silent -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
@@ -329,7 +349,9 @@ final class MissJudge {
                 return MissFinding.of(MissReason.NODE_UNREACHABLE);
             }
             // Without the usual timing, a late request looks like one that came in time.
-            boolean comparable = pace.isExact() || silence.time().length() > patienceMs;
+            boolean fallsBehind = needed.stream().allMatch(one -> one.arrivedMs() > window.fromMs() + patienceMs)
+                    && node.blockMs(block.height(), Long.MIN_VALUE) > pace.blockMs() + GOSSIP_MS;
+            boolean comparable = pace.isExact() || silence.time().length() > patienceMs || fallsBehind;
             if (!window.shows(MissJudge.this::isConnected) || !comparable || !evidence.isCompleteAt(window.fromMs())) {
                 return MissFinding.of(MissReason.NOT_OBSERVED);
             }
@@ -388,10 +410,6 @@ final class MissJudge {
         }
     }
 
-    private boolean isLeaderless(long ms) {
-        return evidence.leaderAt(ms).filter(state -> !hasLeader(state)).isPresent();
-    }
-
     private boolean isConnected(long ms) {
         return evidence.linkAt(ms).filter(link -> reachesNode(link.state())).isPresent();
     }
@@ -414,12 +432,8 @@ final class MissJudge {
                 link.filter(Condition::relayed)
                         .map(one -> one.state() != ObservedState.RELAY_SILENT)
                         .orElse(null),
-                evidence.leaderAt(ms).map(MissJudge::hasLeader).orElse(null),
+                evidence.leaderAt(ms).map(state -> !evidence.isLeaderless(ms)).orElse(null),
                 requests);
-    }
-
-    private static boolean hasLeader(ObservedState state) {
-        return state == ObservedState.LEADING || state == ObservedState.FOLLOWING;
     }
 
     private static boolean reachesNode(ObservedState state) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.missed;
 
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.Observations.Asked;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ final class NodeWaits {
             MissReason.SLOW_DISK,
             MissReason.SLOW_REPLICATION,
             MissReason.MEMBER_SILENT);
+
+    /** One slow block says nothing about a node's speed. */
+    private static final int TELLING_BLOCKS = 5;
 
     private final MissEvidence evidence;
     private final List<Asked> requests;
@@ -101,6 +106,21 @@ final class NodeWaits {
                                 - Math.max(window.fromMs(), one.time().fromMs())));
     }
 
+    /** The median time that the node took for its last blocks up to this height; 0 if it has voted too seldom since that moment. */
+    long blockMs(long height, long sinceMs) {
+        List<Asked> votes = requests.stream()
+                .filter(one -> one.step() == Step.PRECOMMIT && one.height() <= height && one.arrivedMs() >= sinceMs)
+                .toList();
+        if (votes.size() <= TELLING_BLOCKS) {
+            return 0;
+        }
+        return IntStream.range(votes.size() - TELLING_BLOCKS, votes.size())
+                .mapToLong(i -> (votes.get(i).arrivedMs() - votes.get(i - 1).arrivedMs())
+                        / Math.max(1, votes.get(i).height() - votes.get(i - 1).height()))
+                .sorted()
+                .toArray()[TELLING_BLOCKS / 2];
+    }
+
     /** The relay that has last measured this node. */
     Optional<String> relayAt(long ms) {
         return requests.stream()
@@ -123,6 +143,8 @@ final class NodeWaits {
                 .or(() -> PARTS_OF_A_MEMBER.stream()
                         .flatMap(part -> slow(part, time).stream())
                         .findFirst())
+                .or(() -> Optional.of(MissFinding.of(MissReason.NO_LEADER))
+                        .filter(found -> time.shows(evidence::isLeaderless)))
                 .orElse(MissFinding.of(MissReason.SLOW)
                         .in(
                                 evidence.wasFollowing(held.by(), time.fromMs())

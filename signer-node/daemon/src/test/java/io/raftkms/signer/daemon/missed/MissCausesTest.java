@@ -182,6 +182,75 @@ class MissCausesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "6000, 12, ANSWERS_SLOW, 500, delayed",
+        "6000, 0, KEY_SLOW, 1200, slow_key",
+        "200, 30, KEY_SLOW, 120, slow_key"
+    })
+    void aDelayIsFoundAtAnyBlockTime(long blockMs, int votes, Fault fault, long slowMs, String reason)
+            throws InterruptedException {
+        MissWorld world = new MissWorld(blockMs);
+        world.run(Fault.NONE, votes * blockMs);
+        world.slowMs = slowMs;
+        world.allowedMs = slowMs - 30;
+        world.run(fault, 30_000);
+        assertThat(world.rows()).flatExtracting(Miss::reasons).containsExactly(reason);
+    }
+
+    @Test
+    void aSlightDelayIsNotBlamedForASingleSlowBlock() throws InterruptedException {
+        MissWorld world = new MissWorld(6000);
+        world.run(Fault.NONE, 72_000);
+        world.distanceMs = 300;
+        world.run(Fault.VOTES_LOST, 6_000);
+        world.run(Fault.NONE, 30_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("not_included");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE_FROZEN", "EXTENSION_SLOW"})
+    void aNodeThatFailsFromTheFirstBlockIsTheCause(Fault fault) throws InterruptedException {
+        MissWorld world = new MissWorld();
+        world.independentRpc = true;
+        world.run(fault, 45_000);
+        assertThat(TypicalMiss.of(world.record()).map(Miss::cause)).contains("node");
+    }
+
+    @Test
+    void aNodeThatStaysLateAfterItsSignerHasRecoveredIsNotCatchingUp() throws InterruptedException {
+        MissWorld world = signing();
+        world.slowMs = 600;
+        world.allowedMs = 500;
+        world.run(Fault.KEY_SLOW, 30_000);
+        world.run(Fault.EXTENSION_SLOW, 25_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("cluster", "node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NO_LEADER, no_leader,", "NETWORK_SLOW, delayed, between relay r and member a"})
+    void restartsOfTheRelayAndAFollowerKeepTheReasonAndItsPart(Fault fault, String reason, String part)
+            throws InterruptedException {
+        MissWorld world = signing();
+        world.run(fault, 4_000);
+        world.restartRelay();
+        world.run(fault, 4_000);
+        world.restartFollower();
+        world.run(fault, 4_000);
+        world.run(Fault.NONE, 18_000);
+        assertThat(world.rows())
+                .extracting(Miss::reasons, Miss::part)
+                .containsExactly(tuple(List.of(reason, "catching_up"), part));
+    }
+
+    @Test
+    void aJoinedRowNamesThePartBesideItsReason() {
+        List<String> reasons = List.of("no_leader", "slow_disk", "slow_key", "catching_up");
+        assertThat(new Miss(Miss.BLOCK, 1, 9, null, "cluster", reasons, null, "member b", null).explanation())
+                .contains("a disk was slow (member b);")
+                .containsOnlyOnce("member b");
+    }
+
     @Test
     void aDistanceThatSomeVotesSurviveDoesNotBecomeNormal() throws InterruptedException {
         MissWorld world = signing();

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A chain with one-second blocks, a node, a stopped spare node, their relays, and two members with the real journals, observers and
+ * A chain, a node, a stopped spare node, their relays, and two members with the real journals, observers and
  * recorder. The chain, the node, the relay and the members have clocks that are hours apart. As in CometBFT, the node waits for each
  * signature, and afterwards asks for the votes that it has fallen behind on.
  */
@@ -81,6 +81,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
         RELAY_AWAY,
         RELAY_FROZEN,
         NETWORK_SLOW,
+        ANSWERS_SLOW,
         KEY_SLOW,
         DISK_SLOW,
         REPLICATION_SLOW,
@@ -103,21 +104,21 @@ final class MissWorld implements ChainRecorder.Surroundings {
     /** What the network adds at all times. */
     long distanceMs;
     /** How long the proposer waits for a vote. */
-    long allowedMs = 900;
+    long allowedMs;
 
     boolean timestamps = true;
     long earliest = 1;
     /** The node proposes at this height, and the chain decides in the next round for another block. */
     long lostProposal;
 
-    private long now = 100_000;
+    private final long blockMs;
+    private long now;
     private long nodeClock = CHAIN_CLOCK + 7_200_000;
-    private final RequestJournal relayJournal =
-            RequestJournal.ofRelay("r", () -> TimeUnit.MILLISECONDS.toNanos(now - 9_000_000));
+    private RequestJournal relayJournal;
     private Member leader;
     private Member follower;
     private long relayFrom;
-    private long connection = 1;
+    private long connection;
     private CompletableFuture<SignatureResult> atRelay;
     private CompletableFuture<SignatureResult> proposalAtRelay;
     private final Set<Long> missedByMany = new HashSet<>();
@@ -125,7 +126,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
     private final Set<Long> voted = new HashSet<>();
     private long nodeHeight = 100;
     private long readHeight = 99;
-    private long heard = now;
+    private long heard;
     private long reads;
     private long signedAt;
     private long readyAt;
@@ -154,7 +155,33 @@ final class MissWorld implements ChainRecorder.Surroundings {
     }
 
     MissWorld() {
+        this(1000);
+    }
+
+    MissWorld(long blockMs) {
+        this.blockMs = blockMs;
+        allowedMs = Math.min(900, blockMs * 9 / 10);
+        now = nodeHeight * blockMs;
+        heard = now;
+        restartRelay();
         restartMembers();
+    }
+
+    /** The node repeats its open request on a new connection. */
+    void restartRelay() {
+        long startMs = now + 9_000_000;
+        relayJournal = RequestJournal.ofRelay("r", () -> TimeUnit.MILLISECONDS.toNanos(now - startMs));
+        relayFrom = 0;
+        connection++;
+        if (open != null) {
+            open.complete(answer(Fault.NONE));
+        }
+        open = null;
+        atRelay = null;
+    }
+
+    void restartFollower() {
+        follower = new Member(follower.name);
     }
 
     void restartMembers() {
@@ -176,7 +203,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
     }
 
     long height() {
-        return now / 1000;
+        return now / blockMs;
     }
 
     BlockRecord record() {
@@ -192,11 +219,11 @@ final class MissWorld implements ChainRecorder.Surroundings {
             if (fault != Fault.RELAY_FROZEN) {
                 relayJournal.tick();
             }
-            if (fault == Fault.MANY_VOTES_LOST && now % 1000 == 0) {
+            if (fault == Fault.MANY_VOTES_LOST && now % blockMs == 0) {
                 missedByMany.add(height());
             }
             node(fault);
-            if (now % 1000 == 990 && !voted.contains(height())) {
+            if (now % blockMs == blockMs - TICK && !voted.contains(height())) {
                 missed.add(height());
             }
             if (fault != Fault.MEMBERS_FROZEN) {
@@ -217,7 +244,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
     }
 
     private void vote(Fault fault) {
-        if (askedAt == 0 && now >= Math.max(readyAt, nodeHeight * 1000)) {
+        if (askedAt == 0 && now >= Math.max(readyAt, nodeHeight * blockMs)) {
             askedAt = now;
             stamp = now + nodeClock;
         }
@@ -247,18 +274,22 @@ final class MissWorld implements ChainRecorder.Surroundings {
             open = ask(leader.journal, link, precommit());
             arrivedAt = now;
         }
-        boolean slow = Set.of(Fault.CLUSTER_SLOW, Fault.KEY_SLOW, Fault.DISK_SLOW, Fault.REPLICATION_SLOW)
+        if (open != null && fault == Fault.ANSWERS_SLOW && now > arrivedAt) {
+            open.complete(answer(fault));
+        }
+        boolean slow = Set.of(
+                        Fault.ANSWERS_SLOW, Fault.CLUSTER_SLOW, Fault.KEY_SLOW, Fault.DISK_SLOW, Fault.REPLICATION_SLOW)
                 .contains(fault);
         if (open != null && fault != Fault.NO_LEADER && now - arrivedAt >= (slow ? slowMs : TICK)) {
             finish(fault);
             boolean lost = Set.of(Fault.PAUSED, Fault.VOTES_LOST, Fault.MANY_VOTES_LOST)
                     .contains(fault);
-            if (!lost && now < nodeHeight * 1000 + allowedMs) {
+            if (!lost && now < nodeHeight * blockMs + allowedMs) {
                 voted.add(nodeHeight);
             }
             askedAt = 0;
             signedAt = now;
-            readyAt = now + 300;
+            readyAt = now + Math.min(300, blockMs * 3 / 10);
             nodeHeight++;
         }
     }
@@ -378,7 +409,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
                 BlockId.NIL,
                 present ? BlockMark.SIGNED : BlockMark.MISSED,
                 Optional.of(KEY).filter(key -> !present),
-                CHAIN_CLOCK + height * 1000,
+                CHAIN_CLOCK + height * blockMs,
                 100,
                 missedByMany.contains(height) ? 30 : 3,
                 "P" + height % 10);
