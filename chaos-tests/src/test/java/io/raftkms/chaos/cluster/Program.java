@@ -48,7 +48,7 @@ public record Program(
     private static final Duration INSPECTION = Duration.ofSeconds(30);
     private static final Duration TRAINED = Duration.ofSeconds(120);
     private static final String MAIN = "io.raftkms.signer.Main";
-    private static final String TRAINING = "io.raftkms.signer.program.TrainingRun";
+
     private static final Pattern JAVA_VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
 
     /**
@@ -123,8 +123,12 @@ public record Program(
      * it, and makes it again when a jar or the JVM has changed: the JVM passes over an archive that does not fit, without
      * a word.
      */
-    private Program withSharedClasses() {
+    public Program withSharedClasses() {
         try {
+            Optional<String> training = trainingClass();
+            if (training.isEmpty()) {
+                return this;
+            }
             Path directory = Files.createDirectories(home.resolve("chaos-tests/target"));
             Path archive = directory.resolve("shared-classes-" + javaVersion() + ".jsa");
             Path madeFrom = archive.resolveSibling(archive.getFileName() + ".of");
@@ -138,7 +142,7 @@ public record Program(
                         && Files.exists(madeFrom)
                         && Files.readString(madeFrom).equals(files);
                 if (held.isValid() && !fits) {
-                    train(archive);
+                    train(training.get(), archive);
                     Files.writeString(madeFrom, files);
                 }
             }
@@ -162,13 +166,24 @@ public record Program(
         return text.toString();
     }
 
-    private void train(Path archive) throws IOException, InterruptedException {
+    /** Older builds have it in other packages, and the first ones have none. */
+    private Optional<String> trainingClass() throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("signer-node"))) {
+            return files.filter(file -> file.endsWith("TrainingRun.java"))
+                    .map(file -> file.toString()
+                            .replaceAll(".*/src/main/java/|\\.java$", "")
+                            .replace('/', '.'))
+                    .findFirst();
+        }
+    }
+
+    private void train(String training, Path archive) throws IOException, InterruptedException {
         Path place = Workplace.create();
         Path made = archive.resolveSibling(archive.getFileName() + ".new");
         List<String> command = new ArrayList<>(
                 command(List.of("-Xmx192m"), List.of(place.resolve("home").toString())));
         command.add(1, "-XX:ArchiveClassesAtExit=" + made);
-        command.set(command.indexOf(MAIN), TRAINING);
+        command.set(command.indexOf(MAIN), training);
         Outcome outcome = run(TRAINED, command, Path.of("/dev/null"));
         if (!Files.exists(made)) {
             throw new IllegalStateException("the training run left no archive: " + outcome.output() + outcome.errors());

@@ -43,7 +43,8 @@ class ReleasedBuildLifecycle {
     @RegisterExtension
     final TestValidator validator = new TestValidator("released");
 
-    private final Program released = Program.of(Path.of(System.getenv().getOrDefault(RELEASED, "")));
+    private final Program released =
+            Program.of(Path.of(System.getenv().getOrDefault(RELEASED, ""))).withSharedClasses();
     private final Program today = validator.program();
 
     @Test
