@@ -540,6 +540,8 @@
           <configuration>
             <outputFormat>json</outputFormat>
             <includeProvidedScope>false</includeProvidedScope>
+            <!-- Only the program needs a list. -->
+            <skip>true</skip>
           </configuration>
         </plugin>
         <plugin>

@@ -136,6 +136,7 @@
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <configuration>
+          <skip>false</skip>
           <outputDirectory>${raftkms.program}</outputDirectory>
         </configuration>
       </plugin>
