@@ -115,6 +115,15 @@ class MarkSimulationTest {
 
     @Test
     @Tag("slow")
+    void statusNamesAStepIfATakeoverHasClosedTheFirstHeight() throws IOException {
+        Simulation.Result result = Simulation.run(fixtures, History.of(1798906837525L));
+
+        assertThat(result.broken()).as("%s", result).isEmpty();
+        assertThat(result.risks()).containsExactly(Risk.HALT_WITHOUT_FILE);
+    }
+
+    @Test
+    @Tag("slow")
     void seedDecidesTheWholeHistory() throws IOException {
         Simulation.Result first = Simulation.run(fixtures, History.of(1));
 

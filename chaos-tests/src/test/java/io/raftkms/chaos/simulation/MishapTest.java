@@ -57,6 +57,28 @@ class MishapTest {
         return new Position(height + 1, 0, Position.PREVOTE);
     }
 
+    @Test
+    void stateFileReopensTheFirstHeightAfterABlindTakeover() throws IOException {
+        Random random = new Random(1);
+        do {
+            world = new World(fixtures, Simulation.History.of(1798906837525L).layout(), true, random);
+        } while (world.chain.openHeight() != 1);
+        operator = new Operator(world);
+        world.rpc.set(ModelRpc.Mode.CURRENT);
+        world.startNodes(World.Signer.FILE, false);
+        for (int tick = 0; tick < 100 && world.highestSigned().height() == 0; tick++) {
+            world.run(1);
+        }
+        world.stopFileSigner();
+        assertThat(operator.takeOver()).isInstanceOf(Plan.Done.class);
+        assertThat(world.highestSigned().height()).isEqualTo(1);
+        assertThat(world.leader.mark().nextHeight()).isEqualTo(2);
+
+        assertThat(new Healing(world, operator).run()).isTrue();
+        assertThat(world.leader.state().orElseThrow().lowering()).isPresent();
+        assertThat(world.risks).isEmpty();
+    }
+
     private void holdPrevote(int node, Position prevote) {
         world.nodes.started().stream().filter(other -> other != node).forEach(world::stopNode);
         world.chain.losePeers(node);

@@ -201,6 +201,11 @@ final class Operator {
         return submit("state lower", new Command.Lower(key, to, true, "the chain was reset"));
     }
 
+    Plan lowerToFile() {
+        return submit(
+                "state lower", new Command.Lower(key, World.positionOf(world.file()), true, "the height is open"));
+    }
+
     Plan recover(boolean chainWaits, boolean givesHeight) {
         boolean stalled = seesStall();
         ChainProbe probe = probe(stalled);

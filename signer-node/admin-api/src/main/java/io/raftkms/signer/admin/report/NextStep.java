@@ -23,6 +23,7 @@ import java.util.Optional;
  * <tr><td>paused by a recovery<td>any<td>recover
  * <tr><td>paused<td>any<td>resume
  * <tr><td>mark far above the chain<td>any<td>pause, lower, resume; all optional
+ * <tr><td>no state file, refused at the closed height 1<td>halted there<td>lower to the file, take over with it; all optional
  * <tr><td>mark at or a little above the open height<td>any<td>wait
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
@@ -159,8 +160,56 @@ public record NextStep(
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION ->
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
+            case ROUND_REGRESSION ->
+                waitsAtFirstHeightWithoutFile() ? atFirstHeight() : naming(reason.advice(situation));
             default -> naming(reason.advice(situation));
         };
+    }
+
+    /** Only for a key that no cluster is known to have signed with, so that state files show all of its votes. */
+    private boolean waitsAtFirstHeightWithoutFile() {
+        return situation.haltedAt().orElse(0) == 1
+                && key.mark().height() <= 1
+                && key.withoutStateFile() != null
+                && key.secondSigner() == null
+                && key.reservations() == 0
+                && !recovered;
+    }
+
+    /**
+     * A takeover without a state file closes at least height 1, even if that height is still open. The old signer may
+     * have voted there, so only its file can say how far the mark may go down.
+     */
+    private Advice atFirstHeight() {
+        if (key.mark().position().nextHeight() <= 1) {
+            return withoutStateFile();
+        }
+        return naming(Advice.of(
+                        "the takeover has closed height 1, where the old signer may have voted. Leave the mark alone"
+                                + " unless the chain waits for this validator at height 1, every other signer of the key is"
+                                + " stopped, and you have the newest state file of each. If the highest of these files has a signature at"
+                                + " height 1, run this on the leader with exactly its round and step, and then restart the"
+                                + " node (docs/troubleshoot.md#if-a-takeover-has-closed-height-1): ",
+                        Remedy.run("pause").chain(id()).onLeader(),
+                        " && ",
+                        Remedy.run("state lower")
+                                .chain(id())
+                                .with(
+                                        "--height",
+                                        1,
+                                        "--round",
+                                        Placeholder.NUMBER,
+                                        "--step",
+                                        Placeholder.NAME,
+                                        "--forget-recent")
+                                .onLeader(),
+                        " && ",
+                        Remedy.run("resume").chain(id()).onLeader(),
+                        " && ",
+                        Remedy.run("chain take-over").with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE))
+                .then(shared ? List.of(acceptLowering(id()).onEveryMember()) : List.of())
+                .then(restart())
+                .map(Remedy::asOptional));
     }
 
     /** Whether the mark is now below the height that was refused. */

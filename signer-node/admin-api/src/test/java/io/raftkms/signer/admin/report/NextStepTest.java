@@ -83,6 +83,25 @@ class NextStepTest {
                 .isEqualTo(offered && facts.equals("shared"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, first halted nofile, true",
+        "1, first halted, false",
+        "1, first rpc nofile, false",
+        "1, first halted nofile signed, false",
+        "1, first halted nofile copied, false",
+        "1, first halted nofile recovered, false",
+        "501, halted nofile, false"
+    })
+    void closedFirstHeightIsReopenedOnlyDownToAStateFile(long mark, String facts, boolean offered) {
+        Advice advice = table(mark, facts).afterRefusal(ReasonCode.ROUND_REGRESSION);
+
+        assertThat(steps(advice)).isEmpty();
+        assertThat(advice.remedies().isEmpty()).isEqualTo(!offered);
+        assertThat(advice.sentence().contains("--height 1 --round NUMBER --step NAME"))
+                .isEqualTo(offered);
+    }
+
     @Test
     void onlyAKeyThatIsKnownToHaveVotedIsUnjailed() {
         assertThat(steps(table(20, "rpc").outsideTheSet(false))).isEmpty();
@@ -112,6 +131,7 @@ class NextStepTest {
 
     private static NextStep table(long height, String facts) {
         Function<String, Boolean> flag = word -> facts.contains(word) ? true : null;
+        long newest = facts.contains("first") ? 0 : NEWEST;
         boolean halted = facts.contains("halted");
         boolean rpc = halted || facts.contains("rpc");
         HeightRoundStep mark = HeightRoundStep.endOf(height);
@@ -136,16 +156,16 @@ class NextStepTest {
                         "a.toml",
                         new Situation.Holder(HolderKind.THIS_MEMBER, "a"),
                         rpc ? RpcSituation.CONFIRMS : RpcSituation.NONE,
-                        halted ? OptionalLong.of(NEWEST + 1) : OptionalLong.empty())
+                        halted ? OptionalLong.of(newest + 1) : OptionalLong.empty())
                 .about(new Situation.Request(
-                        Optional.of(new HeightRoundStep(NEWEST + 1, 0, Step.PREVOTE)),
+                        Optional.of(new HeightRoundStep(newest + 1, 0, Step.PREVOTE)),
                         Optional.of(mark),
                         false,
                         Optional.empty()));
         return new NextStep(
                 key,
                 situation,
-                rpc ? Optional.of(NEWEST) : Optional.empty(),
+                rpc ? Optional.of(newest) : Optional.empty(),
                 facts.contains("recovered"),
                 facts.contains("shared"),
                 facts.contains("several"));

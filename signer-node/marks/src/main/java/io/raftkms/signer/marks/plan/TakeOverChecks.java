@@ -302,7 +302,15 @@ final class TakeOverChecks {
         String digits = reply.get().typed().strip();
         long typed = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
         boolean isBlind = shownHeight() == 0 && guards.height().isEmpty();
-        if (isBlind && typed < 1) {
+        if (isBlind && typed == 0) {
+            throw new CommandException(
+                    MessageCode.NOT_CONFIRMED,
+                    "a chain without a block cannot be taken over by its height",
+                    withFile(
+                            "Do not type 1 instead, because the key could then not vote for the first block. If the key"
+                                    + " has never signed on this chain, add --new-chain. Otherwise, "));
+        }
+        if (isBlind && typed < 0) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
                     "your answer was not a height",
