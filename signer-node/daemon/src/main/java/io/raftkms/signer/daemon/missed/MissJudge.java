@@ -297,7 +297,8 @@ final class MissJudge {
 
         private Optional<MissFinding> outage(Optional<MissCause> blamed) {
             // An ordinary change of leader does not take over the blame for another part's fault.
-            long lastingMs = blamed.filter(cause -> cause != MissCause.CLUSTER).isPresent() ? ELECTION_MS : 0;
+            long lastingMs =
+                    blamed.map(cause -> cause != MissCause.CLUSTER).orElseGet(this::askedForNothing) ? ELECTION_MS : 0;
             return link(ObservedState.NODE_DOWN, MissReason.NODE_DOWN)
                     // RPC does not say which of several nodes is syncing.
                     .or(() ->
@@ -310,6 +311,19 @@ final class MissJudge {
                     .or(() -> link(ObservedState.RELAY_SILENT, MissReason.RELAY_SILENT)
                             .filter(silent -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
                             .map(silent -> silent.in(node.relayAt(window.toMs()).orElse(null))));
+        }
+
+        /** Whether the node stayed silent for longer than an election, and no request can have been lost with a member. */
+        private boolean askedForNothing() {
+            return silence.time().toMs()
+                                    - Math.max(window.fromMs(), silence.time().fromMs())
+                            > ELECTION_MS
+                    && !waitedTooLong()
+                    && (silence.isMeasured()
+                            || silence.before()
+                                    .map(Asked::by)
+                                    .filter(member -> !evidence.isUnaccountedFor(member, window.fromMs()))
+                                    .isPresent());
         }
 
         /** Whether the node was blamed for this same silence before, and stayed silent when its link was ready afterwards. */

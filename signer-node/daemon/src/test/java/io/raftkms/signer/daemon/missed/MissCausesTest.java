@@ -104,6 +104,17 @@ class MissCausesTest {
                 .containsExactly(tuple("node", "signature_unused"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"RELAY, node", "DIRECT, unknown"})
+    void anElectionForWhichTheNodeDidNotWaitIsNotBlamed(MissWorld.Way way, String cause) throws InterruptedException {
+        MissWorld world = signing(way);
+        world.run(Fault.NODE_FROZEN_AND_NO_LEADER, 1_500);
+        world.run(Fault.NODE_FROZEN, 3_500);
+        world.run(Fault.NONE, 20_000);
+
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly(cause);
+    }
+
     @Test
     void anElectionWhileTheNodeCatchesUpIsNotBlamed() throws InterruptedException {
         MissWorld world = signing();

@@ -77,6 +77,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
         NODE_SYNCING,
         NODE_UNREACHABLE,
         NODE_FROZEN_AND_RELAY_AWAY,
+        NODE_FROZEN_AND_NO_LEADER,
         EXTENSION_SLOW,
         RELAY_AWAY,
         RELAY_FROZEN,
@@ -235,7 +236,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
     private void node(Fault fault) {
         switch (fault) {
             // After the freeze, the node repeats a request whose answer it has not read.
-            case NODE_FROZEN, NODE_FROZEN_AND_RELAY_AWAY -> finish(fault);
+            case NODE_FROZEN, NODE_FROZEN_AND_RELAY_AWAY, NODE_FROZEN_AND_NO_LEADER -> finish(fault);
             case RELAY_FROZEN -> {}
             case NODE_PAUSED_WITH_CLOCK -> nodeClock -= TICK;
             case NODE_DOWN, NODE_SYNCING, NODE_UNREACHABLE -> nodeHeight = height() + 1;
@@ -350,7 +351,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
             RelayReport relay = relay("r", fault, now - heard, Math.max(0, heard - signedAt));
             List<RelayReport> relays =
                     way == Way.DIRECT ? List.of() : List.of(relay, relay("spare", Fault.NODE_DOWN, 0, null));
-            boolean led = fault != Fault.NO_LEADER;
+            boolean led = fault != Fault.NO_LEADER && fault != Fault.NODE_FROZEN_AND_NO_LEADER;
             leader.observer.sample(
                     led ? ObservedState.LEADING : ObservedState.LEADERLESS,
                     Set.of(CHAIN),
