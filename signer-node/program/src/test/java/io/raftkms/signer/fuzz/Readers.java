@@ -37,6 +37,7 @@ final class Readers {
             entry("consensus.storage.StartChecks", "its files are read by decoders"),
             entry("signer.home.HomeProcess", "/proc, from the kernel"),
             entry("signer.home.OwnProgram", "/proc, from the kernel"),
+            entry("signer.daemon.chain.HostLoad", "/proc, from the kernel"),
             entry("signer.daemon.relay.RelayAdmin", "the name of its host, from the kernel"),
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.home.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
