@@ -389,7 +389,8 @@ class ChainStatesTest {
         assertThat(missing.missedBlocks()).isGreaterThanOrEqualTo(3);
         assertThat(scene.works(String.join(
                         " ", missing.why().advice().remedies().get(0).words())))
-                .startsWith(CHAIN + ": ");
+                .startsWith(CHAIN + " has a problem now:")
+                .contains("\n" + CHAIN + ": ");
 
         rpc.haltsAfter(height.get());
         scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.cause().contains("may be stuck"));
