@@ -170,14 +170,14 @@ public final class CommitWatch {
         chains.keySet().retainAll(ids);
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
-        boolean leads = member.leadership().ready();
+        boolean reads = shared.budget().letsLeaderRead(member.leadership().ready());
         tasks.setBusy(shared.budget().beginRound(watched.size()));
         // In a fixed order, the first chains could always use up the budget.
         List<RpcSources> shuffled = new ArrayList<>(watched);
         Collections.shuffle(shuffled);
         for (RpcSources chain : shuffled) {
             try {
-                follower(chain).start(tasks, leads);
+                follower(chain).start(tasks, reads);
                 unwatched.remove(chain.chainId());
             } catch (RuntimeException e) {
                 // Its message may repeat an address with a credential.

@@ -12,8 +12,10 @@ final class ReadBudget {
     /** Enough for a few fast chains, so that a small cluster does not lag. Also the growth in each round. */
     static final int LEAST = 20;
 
-    /** Keeps the record moving, so that a lasting overload is still reported. */
+    /** Lets the first missed blocks of an overload into the record. */
     static final int IN_OVERLOAD = 2;
+
+    static final int NEW_LEADER_ROUNDS = 5;
 
     private static final int MOST = 400;
     private static final int MOST_SPARE = 40;
@@ -26,6 +28,8 @@ final class ReadBudget {
     private long left;
     private long spare;
     private long looks;
+    private boolean reading;
+    private int heldRounds;
 
     /** @param votesWait whether votes have waited since its last call */
     ReadBudget(BooleanSupplier votesWait) {
@@ -38,6 +42,20 @@ final class ReadBudget {
 
     boolean isOverloaded() {
         return overloaded.getAsBoolean();
+    }
+
+    /**
+     * Called once in each round. A new leader reads every chain at once, with code that Java has not compiled yet. In an
+     * overload, it first gets a few rounds for the votes that the election has delayed. Short terms share these rounds.
+     */
+    synchronized boolean letsLeaderRead(boolean leads) {
+        if (leads && !reading && heldRounds < NEW_LEADER_ROUNDS && isOverloaded()) {
+            heldRounds++;
+            return false;
+        }
+        reading = leads;
+        heldRounds = leads ? 0 : heldRounds;
+        return leads;
     }
 
     /** Returns whether votes have waited. */

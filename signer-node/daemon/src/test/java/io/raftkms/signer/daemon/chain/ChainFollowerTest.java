@@ -222,6 +222,33 @@ class ChainFollowerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void overloadedNewLeaderReadsOnlyAfterTheOverloadOrAFewRounds(boolean lasts) {
+        chain.overloaded = true;
+        chain.watch(List.of(node.uri()), List.of());
+        pass(2);
+        assertThat(node.calls.get()).isZero();
+
+        chain.overloaded = lasts;
+        pass(lasts ? ReadBudget.NEW_LEADER_ROUNDS - 1 : 1);
+
+        assertThat(node.calls.get()).isPositive();
+    }
+
+    @Test
+    void overloadedLeaderWithShortTermsStillReads() {
+        ReadBudget budget = new ReadBudget(() -> true);
+        budget.yieldWhile(() -> true);
+        for (int term = 0; term < ReadBudget.NEW_LEADER_ROUNDS; term++) {
+            assertThat(budget.letsLeaderRead(true)).isFalse();
+            assertThat(budget.letsLeaderRead(false)).isFalse();
+        }
+
+        assertThat(budget.letsLeaderRead(true)).isTrue();
+        assertThat(budget.letsLeaderRead(true)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void watchThatYieldsToVotesSaysSoAndStillChecksTheNewestCommits(boolean overloaded) {
         chain.watch(List.of(node.uri()), List.of());
         sign(8, 1);
