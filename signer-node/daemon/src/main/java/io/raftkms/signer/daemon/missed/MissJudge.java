@@ -206,12 +206,16 @@ final class MissJudge {
                     && window.length() - waitedMs <= Math.max(graceMs, pace.allowedWaitMs());
         }
 
-        boolean waitedTooLong() {
-            long silentMs = silence.time().toMs()
+        /** For how long the node was silent after the signature was due. */
+        private long silentMs() {
+            return silence.time().toMs()
                     - Math.max(window.fromMs(), silence.time().fromMs());
+        }
+
+        boolean waitedTooLong() {
             boolean nodeKeptUp = pace.isExact()
-                    ? silentMs <= (pace.isOrdinary(waitedMs) ? graceMs : waitedMs + GOSSIP_MS)
-                    : silentMs <= pace.blockMs();
+                    ? silentMs() <= (pace.isOrdinary(waitedMs) ? graceMs : waitedMs + GOSSIP_MS)
+                    : silentMs() <= pace.blockMs();
             return waitedMs >= (nodeKeptUp ? pace.allowedWaitMs() : pace.blockMs());
         }
 
@@ -315,9 +319,7 @@ final class MissJudge {
 
         /** Whether the node stayed silent for longer than an election, and no request can have been lost with a member. */
         private boolean askedForNothing() {
-            return silence.time().toMs()
-                                    - Math.max(window.fromMs(), silence.time().fromMs())
-                            > ELECTION_MS
+            return silentMs() > ELECTION_MS
                     && !waitedTooLong()
                     && (silence.isMeasured()
                             || silence.before()
