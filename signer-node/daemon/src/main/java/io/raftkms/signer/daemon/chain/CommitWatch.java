@@ -170,7 +170,7 @@ public final class CommitWatch {
         chains.keySet().retainAll(ids);
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
-        boolean reads = shared.budget().letsLeaderRead(member.leadership().ready());
+        boolean reads = shared.budget().letsLeaderRead(member.leadership().ready(), watched.size());
         tasks.setBusy(shared.budget().beginRound(watched.size()));
         // In a fixed order, the first chains could always use up the budget.
         List<RpcSources> shuffled = new ArrayList<>(watched);

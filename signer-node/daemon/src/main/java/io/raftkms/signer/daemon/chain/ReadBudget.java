@@ -48,8 +48,10 @@ final class ReadBudget {
      * Called once in each round. A new leader reads every chain at once, with code that Java has not compiled yet. In an
      * overload, it first gets a few rounds for the votes that the election has delayed. Short terms share these rounds.
      */
-    synchronized boolean letsLeaderRead(boolean leads) {
-        if (leads && !reading && heldRounds < NEW_LEADER_ROUNDS && isOverloaded()) {
+    synchronized boolean letsLeaderRead(boolean leads, int chains) {
+        // In the first round, too few votes have ended to show an overload.
+        boolean mayBeOverloaded = isOverloaded() || (heldRounds == 0 && chains > VoteLoad.FEW_CHAINS);
+        if (leads && !reading && heldRounds < NEW_LEADER_ROUNDS && mayBeOverloaded) {
             heldRounds++;
             return false;
         }

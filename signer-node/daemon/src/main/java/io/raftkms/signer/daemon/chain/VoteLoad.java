@@ -17,7 +17,7 @@ public final class VoteLoad {
     private static final long WAIT_MS = 50;
 
     private static final Duration CALM = Duration.ofSeconds(2);
-    private static final int FEW_CHAINS = 8;
+    static final int FEW_CHAINS = 8;
 
     private final LongSupplier nanoTime;
     private final BooleanSupplier hostIsSaturated;

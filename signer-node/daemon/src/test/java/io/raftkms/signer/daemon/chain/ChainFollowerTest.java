@@ -234,17 +234,26 @@ class ChainFollowerTest {
         assertThat(node.calls.get()).isPositive();
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, true", "9, false"})
+    void newLeaderOfManyChainsLeavesItsFirstRoundToTheVotes(int chains, boolean readsAtOnce) {
+        ReadBudget budget = new ReadBudget(() -> false);
+
+        assertThat(budget.letsLeaderRead(true, chains)).isEqualTo(readsAtOnce);
+        assertThat(budget.letsLeaderRead(true, chains)).isTrue();
+    }
+
     @Test
     void overloadedLeaderWithShortTermsStillReads() {
         ReadBudget budget = new ReadBudget(() -> true);
         budget.yieldWhile(() -> true);
         for (int term = 0; term < ReadBudget.NEW_LEADER_ROUNDS; term++) {
-            assertThat(budget.letsLeaderRead(true)).isFalse();
-            assertThat(budget.letsLeaderRead(false)).isFalse();
+            assertThat(budget.letsLeaderRead(true, 40)).isFalse();
+            assertThat(budget.letsLeaderRead(false, 40)).isFalse();
         }
 
-        assertThat(budget.letsLeaderRead(true)).isTrue();
-        assertThat(budget.letsLeaderRead(true)).isTrue();
+        assertThat(budget.letsLeaderRead(true, 40)).isTrue();
+        assertThat(budget.letsLeaderRead(true, 40)).isTrue();
     }
 
     @ParameterizedTest
