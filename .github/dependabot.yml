@@ -4,7 +4,7 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # A run of CI takes about 35 minutes on two cores, so small updates share a pull request.
+    # A run of CI takes about 40 minutes on two cores, so small updates share a pull request.
     groups:
       patches:
         update-types: [patch]
