@@ -91,7 +91,7 @@ final class Homes {
                 // Members that share one address were given different ports.
                 .replaceFirst("listen = \"127\\.0\\.0\\.1:\\d+\"", "listen = \"0.0.0.0:" + HTTP + "\"")
                 .replace("profile = \"lan\"", "profile = \"" + layout.profile() + "\"")
-                // Members share this machine, and a warm-up would take up their first 20 s.
+                // Members share this machine, and their warm-ups would compete for it.
                 .replace("[cluster]\n", "[cluster]\nwarm_up = false\n")
                 .replace("chain_ids = [\"" + layout.chain(0) + "\"]", all));
         // The volumes are small.

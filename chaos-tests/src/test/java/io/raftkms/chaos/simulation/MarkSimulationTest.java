@@ -124,6 +124,14 @@ class MarkSimulationTest {
 
     @Test
     @Tag("slow")
+    void statusNamesAStepIfALateStateFileLeavesTheFirstHeightClosed() throws IOException {
+        Simulation.Result result = Simulation.run(fixtures, History.of(1798924392024L));
+
+        assertThat(result.broken()).as("%s", result).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
     void seedDecidesTheWholeHistory() throws IOException {
         Simulation.Result first = Simulation.run(fixtures, History.of(1));
 

@@ -23,7 +23,7 @@ import java.util.Optional;
  * <tr><td>paused by a recovery<td>any<td>recover
  * <tr><td>paused<td>any<td>resume
  * <tr><td>mark far above the chain<td>any<td>pause, lower, resume; all optional
- * <tr><td>no state file, refused at the closed height 1<td>halted there<td>lower to the file, take over with it; all optional
+ * <tr><td>never signed here, refused at the closed height 1<td>halted there<td>lower to the file, take over with it; all optional
  * <tr><td>mark at or a little above the open height<td>any<td>wait
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
@@ -160,17 +160,16 @@ public record NextStep(
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION ->
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
-            case ROUND_REGRESSION ->
-                waitsAtFirstHeightWithoutFile() ? atFirstHeight() : naming(reason.advice(situation));
+            case ROUND_REGRESSION -> needsFileAtFirstHeight() ? atFirstHeight() : naming(reason.advice(situation));
             default -> naming(reason.advice(situation));
         };
     }
 
     /** Only for a key that no cluster is known to have signed with, so that state files show all of its votes. */
-    private boolean waitsAtFirstHeightWithoutFile() {
+    private boolean needsFileAtFirstHeight() {
         return situation.haltedAt().orElse(0) == 1
                 && key.mark().height() <= 1
-                && key.withoutStateFile() != null
+                && (key.withoutStateFile() != null || key.mark().position().nextHeight() > 1)
                 && key.secondSigner() == null
                 && key.reservations() == 0
                 && !recovered;
@@ -178,7 +177,7 @@ public record NextStep(
 
     /**
      * A takeover without a state file closes at least height 1, even if that height is still open. The old signer may
-     * have voted there, so only its file can say how far the mark may go down.
+     * have voted there, so only its file can say how far the mark may go down. A file that is given later does not lower it.
      */
     private Advice atFirstHeight() {
         if (key.mark().position().nextHeight() <= 1) {
@@ -186,8 +185,9 @@ public record NextStep(
         }
         return naming(Advice.of(
                         "the takeover has closed height 1, where the old signer may have voted. Leave the mark alone"
-                                + " unless the chain waits for this validator at height 1, every other signer of the key is"
-                                + " stopped, and you have the newest state file of each. If the highest of these files has a signature at"
+                                + " unless the chain waits for this validator at height 1, no other cluster has had the key,"
+                                + " every other signer of the key is stopped,"
+                                + " and you have the newest state file of each. If the highest of these files has a signature at"
                                 + " height 1, run this on the leader with exactly its round and step, and then restart the"
                                 + " node (docs/troubleshoot.md#if-a-takeover-has-closed-height-1): ",
                         Remedy.run("pause").chain(id()).onLeader(),

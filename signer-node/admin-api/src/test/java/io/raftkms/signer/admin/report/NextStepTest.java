@@ -86,7 +86,9 @@ class NextStepTest {
     @ParameterizedTest
     @CsvSource({
         "1, first halted nofile, true",
-        "1, first halted, false",
+        "1, first halted, true",
+        "1, first halted signed, false",
+        "1, first halted recovered, false",
         "1, first rpc nofile, false",
         "1, first halted nofile signed, false",
         "1, first halted nofile copied, false",
