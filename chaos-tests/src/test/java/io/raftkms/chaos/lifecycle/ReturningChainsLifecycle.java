@@ -92,7 +92,7 @@ class ReturningChainsLifecycle {
                 book);
         chains.add(chain);
         cluster.addNewChain(
-                id, key(id), chain.signerPorts().get(0), rpc ? String.valueOf(chain.rpcPort()) : "off", options);
+                id, key(id), chain.signerPorts().get(0), rpc ? String.valueOf(chain.rpcPort(0)) : "off", options);
         chain.useRemoteSigner();
         chain.start();
         return chain;
