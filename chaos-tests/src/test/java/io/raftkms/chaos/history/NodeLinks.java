@@ -2,7 +2,6 @@ package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Workplace;
-import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
  * have a relay of their own, with a certificate from the CA.
  */
 final class NodeLinks implements AutoCloseable {
+    private static final String RELAY_NEEDS_RESTART = "RK-1714";
     private static final String CERTIFIED = "certified";
 
     private final Site site;
@@ -199,7 +199,7 @@ final class NodeLinks implements AutoCloseable {
         for (String name : List.copyOf(processes.keySet())) {
 
             Reply reply = shell.run("relay update" + configurationOf(name));
-            if (reply.text().contains(MessageCode.RELAY_NEEDS_RESTART.toString())) {
+            if (reply.text().contains(RELAY_NEEDS_RESTART)) {
                 restart(name);
             } else {
                 processes.get(name).followUpdate(reply.required().text());
