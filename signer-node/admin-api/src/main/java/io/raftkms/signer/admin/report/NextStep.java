@@ -160,31 +160,30 @@ public record NextStep(
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION ->
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
-            case ROUND_REGRESSION -> needsFileAtFirstHeight() ? atFirstHeight() : naming(reason.advice(situation));
+            case ROUND_REGRESSION -> atFirstHeight().orElseGet(() -> naming(reason.advice(situation)));
             default -> naming(reason.advice(situation));
         };
     }
 
     /** Only for a key that no cluster is known to have signed with, so that state files show all of its votes. */
-    private boolean needsFileAtFirstHeight() {
-        return situation.haltedAt().orElse(0) == 1
-                && key.mark().height() <= 1
-                && (key.withoutStateFile() != null || key.mark().position().nextHeight() > 1)
-                && key.secondSigner() == null
-                && key.reservations() == 0
-                && !recovered;
+    private Optional<Advice> atFirstHeight() {
+        boolean unused = key.secondSigner() == null && key.reservations() == 0 && !recovered;
+        if (!unused || situation.haltedAt().orElse(0) != 1 || key.mark().height() > 1) {
+            return Optional.empty();
+        }
+        if (key.mark().position().nextHeight() > 1) {
+            return Optional.of(reopeningFirstHeight());
+        }
+        return key.withoutStateFile() == null ? Optional.empty() : Optional.of(withoutStateFile());
     }
 
     /**
      * A takeover without a state file closes at least height 1, even if that height is still open. The old signer may
      * have voted there, so only its file can say how far the mark may go down. A file that is given later does not lower it.
      */
-    private Advice atFirstHeight() {
-        if (key.mark().position().nextHeight() <= 1) {
-            return withoutStateFile();
-        }
+    private Advice reopeningFirstHeight() {
         return naming(Advice.of(
-                        "the takeover has closed height 1, where the old signer may have voted. Leave the mark alone"
+                        "the mark closes height 1, where the old signer may have voted. Leave the mark alone"
                                 + " unless the chain waits for this validator at height 1, no other cluster has had the key,"
                                 + " every other signer of the key is stopped,"
                                 + " and you have the newest state file of each. If the highest of these files has a signature at"
