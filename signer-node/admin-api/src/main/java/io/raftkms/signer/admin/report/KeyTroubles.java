@@ -181,6 +181,9 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
         }
         String first = report.nearest(withholding).orElseThrow();
         Remedy accept = NextStep.acceptLowering(chain.id());
+        if (key.lowering() != null && !key.lowering().to().position().endsHeight()) {
+            accept = NextStep.withinHeight(accept);
+        }
         String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
         return Optional.of(ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
@@ -189,7 +192,7 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
                         headline + " by " + String.join(", ", withholding)
                                 + ", so too few members provide a signature share",
                         Advice.of(
-                                        "accept the mark only if you lowered it yourself. To accept it, replace HEIGHT with the height"
+                                        "accept the mark only if you lowered it yourself. To accept it, fill in the position"
                                                 + " that you chose, and run this on each of these members: ",
                                         defined.on(first, accept))
                                 .then(withholding.stream()

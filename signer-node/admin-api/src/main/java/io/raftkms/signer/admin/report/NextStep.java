@@ -64,6 +64,11 @@ public record NextStep(
         return Remedy.run("cluster shares accept-lowering").chain(chainId).with("--height", Placeholder.HEIGHT);
     }
 
+    /** Completes a command's {@code --height} for a mark that does not end its height. */
+    static Remedy withinHeight(Remedy command) {
+        return command.with("--round", Placeholder.NUMBER, "--step", Placeholder.NAME);
+    }
+
     /**
      * For a sealed key of a chain that the cluster defines.
      *
@@ -172,7 +177,8 @@ public record NextStep(
             return Optional.empty();
         }
         if (key.mark().position().nextHeight() > 1) {
-            return Optional.of(reopeningFirstHeight());
+            // An earlier lowering may have erased this cluster's own reservations.
+            return key.lowering() == null ? Optional.of(reopeningFirstHeight()) : Optional.empty();
         }
         return key.withoutStateFile() == null ? Optional.empty() : Optional.of(withoutStateFile());
     }
@@ -180,33 +186,27 @@ public record NextStep(
     /**
      * A takeover without a state file closes at least height 1, even if that height is still open. The old signer may
      * have voted there, so only its file can say how far the mark may go down. A file that is given later does not lower it.
+     * A key that was removed or recovered has lost its reservations, so the operator must rule out votes of a cluster.
      */
     private Advice reopeningFirstHeight() {
         return naming(Advice.of(
                         "the mark closes height 1, where the old signer may have voted. Leave the mark alone"
-                                + " unless the chain waits for this validator at height 1, no other cluster has had the key,"
+                                + " unless the chain waits for this validator at height 1, the key has never signed on"
+                                + " this chain in any raftkms or Horcrux cluster (including this one),"
                                 + " every other signer of the key is stopped,"
                                 + " and you have the newest state file of each. If the highest of these files has a signature at"
                                 + " height 1, run this on the leader with exactly its round and step, and then restart the"
                                 + " node (docs/troubleshoot.md#if-a-takeover-has-closed-height-1): ",
                         Remedy.run("pause").chain(id()).onLeader(),
                         " && ",
-                        Remedy.run("state lower")
-                                .chain(id())
-                                .with(
-                                        "--height",
-                                        1,
-                                        "--round",
-                                        Placeholder.NUMBER,
-                                        "--step",
-                                        Placeholder.NAME,
-                                        "--forget-recent")
+                        withinHeight(Remedy.run("state lower").chain(id()).with("--height", 1))
+                                .with("--forget-recent")
                                 .onLeader(),
                         " && ",
                         Remedy.run("resume").chain(id()).onLeader(),
                         " && ",
                         Remedy.run("chain take-over").with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE))
-                .then(shared ? List.of(acceptLowering(id()).onEveryMember()) : List.of())
+                .then(shared ? List.of(withinHeight(acceptLowering(id())).onEveryMember()) : List.of())
                 .then(restart())
                 .map(Remedy::asOptional));
     }

@@ -88,6 +88,7 @@ class NextStepTest {
         "1, first halted nofile, true",
         "1, first halted, true",
         "1, first halted signed, false",
+        "1, first halted lowered, false",
         "1, first halted recovered, false",
         "1, first rpc nofile, false",
         "1, first halted nofile signed, false",
@@ -102,6 +103,16 @@ class NextStepTest {
         assertThat(advice.remedies().isEmpty()).isEqualTo(!offered);
         assertThat(advice.sentence().contains("--height 1 --round NUMBER --step NAME"))
                 .isEqualTo(offered);
+    }
+
+    @Test
+    void sharesAcceptTheRoundAndStepOfAReopenedHeight() {
+        Advice advice = table(1, "first halted shared").afterRefusal(ReasonCode.ROUND_REGRESSION);
+
+        assertThat(advice.remedies())
+                .filteredOn(remedy -> remedy.command().contains("accept-lowering"))
+                .singleElement()
+                .satisfies(accept -> assertThat(accept.arguments()).contains("--height", "--round", "--step"));
     }
 
     @Test
@@ -137,6 +148,8 @@ class NextStepTest {
         boolean halted = facts.contains("halted");
         boolean rpc = halted || facts.contains("rpc");
         HeightRoundStep mark = HeightRoundStep.endOf(height);
+        LedgerReport.Lowered lowered = new LedgerReport.Lowered(
+                7, LedgerReport.Mark.of(HeightRoundStep.endOf(900)), LedgerReport.Mark.of(mark), true, "mistyped");
         KeyReport key = new KeyReport(
                 "one",
                 "ed25519",
@@ -147,7 +160,7 @@ class NextStepTest {
                 facts.contains("signed") ? 3 : 0,
                 "enrolled",
                 null,
-                null,
+                facts.contains("lowered") ? lowered : null,
                 flag.apply("unconfirmed"),
                 null,
                 flag.apply("nofile"),
