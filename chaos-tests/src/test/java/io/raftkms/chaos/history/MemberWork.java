@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Maintains, upgrades, adds, replaces and removes members. */
 final class MemberWork {
+    private static final int PUSH_ATTEMPTS = 3;
+
     private MemberWork() {}
 
     static Result transfer(Operator operator) throws Exception {
@@ -89,7 +91,13 @@ final class MemberWork {
         site.startNewcomer(member);
         operator.changeOn(sender, "cluster add " + argument).required();
         site.welcome(member);
-        operator.changeOn(sender, "chain push" + operator.receivers());
+        // The command asks to be repeated for a member that did not answer.
+        for (int attempt = 0; attempt < PUSH_ATTEMPTS; attempt++) {
+            Reply pushed = operator.changeOn(sender, "chain push" + operator.receivers());
+            if (!pushed.text().contains(member.name() + " is unreachable")) {
+                break;
+            }
+        }
         ShareWork.repair(operator, member);
         return new Joined(member, argument);
     }
