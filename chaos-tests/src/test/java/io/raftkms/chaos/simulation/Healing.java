@@ -107,17 +107,10 @@ record Healing(World world, Operator operator) {
     private List<Remedy> required(Advice advice) {
         if (world.leader.mark().nextHeight() > world.chain.openHeight()
                 && advice.remedies().stream()
-                        .anyMatch(remedy -> remedy.command().contains("lower")
-                                && (!remedy.arguments().contains("--step") || hasFileOfOpenHeight()))) {
+                        .anyMatch(remedy -> remedy.command().contains("lower"))) {
             return advice.remedies();
         }
         return advice.remedies().stream().filter(remedy -> !remedy.optional()).toList();
-    }
-
-    /** The condition of a lowering to the position of a state file. */
-    private boolean hasFileOfOpenHeight() {
-        HeightRoundStep file = World.positionOf(world.file());
-        return file.height() == world.chain.openHeight() && !file.endsHeight() && world.isAboveAllSignatures(file);
     }
 
     /** The operator can see whether the chain waits, which is the condition of some optional remedies. */
@@ -218,7 +211,7 @@ record Healing(World world, Operator operator) {
             case "state lower" -> {
                 // A ledger of version 4 names the upgrade only in the sentence of its refusal.
                 operator.upgrade();
-                yield arguments.contains("--step") ? operator.lowerToFile() : operator.lower();
+                yield operator.lower();
             }
             case "pause" -> operator.pause();
             case "resume" -> operator.resume();

@@ -113,19 +113,11 @@ class MarkSimulationTest {
         assertThat(Simulation.run(fixtures, history).broken()).isEmpty();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(longs = {1798906837525L, 1798924392024L, 1798947193553L, 1798947193630L})
     @Tag("slow")
-    void statusNamesAStepIfATakeoverHasClosedTheFirstHeight() throws IOException {
-        Simulation.Result result = Simulation.run(fixtures, History.of(1798906837525L));
-
-        assertThat(result.broken()).as("%s", result).isEmpty();
-        assertThat(result.risks()).containsExactly(Risk.HALT_WITHOUT_FILE);
-    }
-
-    @Test
-    @Tag("slow")
-    void statusNamesAStepIfALateStateFileLeavesTheFirstHeightClosed() throws IOException {
-        Simulation.Result result = Simulation.run(fixtures, History.of(1798924392024L));
+    void takeoverBeforeTheFirstBlockKeepsEveryPromise(long seed) throws IOException {
+        Simulation.Result result = Simulation.run(fixtures, History.of(seed));
 
         assertThat(result.broken()).as("%s", result).isEmpty();
     }

@@ -58,7 +58,7 @@ class MishapTest {
     }
 
     @Test
-    void stateFileReopensTheFirstHeightAfterABlindTakeover() throws IOException {
+    void blindTakeoverLeavesTheFirstHeightOpen() throws IOException {
         Random random = new Random(1);
         do {
             world = new World(fixtures, Simulation.History.of(1798906837525L).layout(), true, random);
@@ -70,12 +70,12 @@ class MishapTest {
             world.run(1);
         }
         world.stopFileSigner();
-        assertThat(operator.takeOver()).isInstanceOf(Plan.Done.class);
+        assertThat(operator.takeOver()).isInstanceOf(Plan.Refuse.class);
         assertThat(world.highestSigned().height()).isEqualTo(1);
-        assertThat(world.leader.mark().nextHeight()).isEqualTo(2);
+        assertThat(world.leader.state()).isEmpty();
 
         assertThat(new Healing(world, operator).run()).isTrue();
-        assertThat(world.leader.state().orElseThrow().lowering()).isPresent();
+        assertThat(world.leader.state().orElseThrow().lowering()).isEmpty();
         assertThat(world.risks).isEmpty();
     }
 

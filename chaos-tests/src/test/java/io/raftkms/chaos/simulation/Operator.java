@@ -201,11 +201,6 @@ final class Operator {
         return submit("state lower", new Command.Lower(key, to, true, "the chain was reset"));
     }
 
-    Plan lowerToFile() {
-        return submit(
-                "state lower", new Command.Lower(key, World.positionOf(world.file()), true, "the height is open"));
-    }
-
     Plan recover(boolean chainWaits, boolean givesHeight) {
         boolean stalled = seesStall();
         ChainProbe probe = probe(stalled);
@@ -363,8 +358,7 @@ final class Operator {
                 yield Optional.of("yes");
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
-            // The question takes no height 0, so a chain without a block counts as being at its first height.
-            case CHAIN_HEIGHT -> Optional.of(String.valueOf(Math.max(1, world.chain.closedHeight())));
+            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.closedHeight()));
             case HALTED_HEIGHT -> {
                 confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
                 yield Optional.of(String.valueOf(careful ? world.chain.openHeight() : ask.height()));

@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -182,7 +183,7 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
         String first = report.nearest(withholding).orElseThrow();
         Remedy accept = NextStep.acceptLowering(chain.id());
         if (key.lowering() != null && !key.lowering().to().position().endsHeight()) {
-            accept = NextStep.withinHeight(accept);
+            accept = accept.with("--round", Placeholder.NUMBER, "--step", Placeholder.NAME);
         }
         String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
         return Optional.of(ChainTrouble.blocking(

@@ -23,7 +23,6 @@ import java.util.Optional;
  * <tr><td>paused by a recovery<td>any<td>recover
  * <tr><td>paused<td>any<td>resume
  * <tr><td>mark far above the chain<td>any<td>pause, lower, resume; all optional
- * <tr><td>never signed here, refused at the closed height 1<td>halted there<td>lower to the file, take over with it; all optional
  * <tr><td>mark at or a little above the open height<td>any<td>wait
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
@@ -62,11 +61,6 @@ public record NextStep(
 
     public static Remedy acceptLowering(String chainId) {
         return Remedy.run("cluster shares accept-lowering").chain(chainId).with("--height", Placeholder.HEIGHT);
-    }
-
-    /** Completes a command's {@code --height} for a mark that does not end its height. */
-    static Remedy withinHeight(Remedy command) {
-        return command.with("--round", Placeholder.NUMBER, "--step", Placeholder.NAME);
     }
 
     /**
@@ -165,50 +159,8 @@ public record NextStep(
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION ->
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
-            case ROUND_REGRESSION -> atFirstHeight().orElseGet(() -> naming(reason.advice(situation)));
             default -> naming(reason.advice(situation));
         };
-    }
-
-    /** Only for a key that no cluster is known to have signed with, so that state files show all of its votes. */
-    private Optional<Advice> atFirstHeight() {
-        boolean unused = key.secondSigner() == null && key.reservations() == 0 && !recovered;
-        if (!unused || situation.haltedAt().orElse(0) != 1 || key.mark().height() > 1) {
-            return Optional.empty();
-        }
-        if (key.mark().position().nextHeight() > 1) {
-            // An earlier lowering may have erased this cluster's own reservations.
-            return key.lowering() == null ? Optional.of(reopeningFirstHeight()) : Optional.empty();
-        }
-        return key.withoutStateFile() == null ? Optional.empty() : Optional.of(withoutStateFile());
-    }
-
-    /**
-     * A takeover without a state file closes at least height 1, even if that height is still open. The old signer may
-     * have voted there, so only its file can say how far the mark may go down. A file that is given later does not lower it.
-     * A key that was removed or recovered has lost its reservations, so the operator must rule out votes of a cluster.
-     */
-    private Advice reopeningFirstHeight() {
-        return naming(Advice.of(
-                        "the mark closes height 1, where the old signer may have voted. Leave the mark alone"
-                                + " unless the chain waits for this validator at height 1, the key has never signed on"
-                                + " this chain in any raftkms or Horcrux cluster (including this one),"
-                                + " every other signer of the key is stopped,"
-                                + " and you have the newest state file of each. If the highest of these files has a signature at"
-                                + " height 1, run this on the leader with exactly its round and step, and then restart the"
-                                + " node (docs/troubleshoot.md#if-a-takeover-has-closed-height-1): ",
-                        Remedy.run("pause").chain(id()).onLeader(),
-                        " && ",
-                        withinHeight(Remedy.run("state lower").chain(id()).with("--height", 1))
-                                .with("--forget-recent")
-                                .onLeader(),
-                        " && ",
-                        Remedy.run("resume").chain(id()).onLeader(),
-                        " && ",
-                        Remedy.run("chain take-over").with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE))
-                .then(shared ? List.of(withinHeight(acceptLowering(id())).onEveryMember()) : List.of())
-                .then(restart())
-                .map(Remedy::asOptional));
     }
 
     /** Whether the mark is now below the height that was refused. */

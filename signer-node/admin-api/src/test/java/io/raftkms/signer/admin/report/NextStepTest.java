@@ -83,38 +83,6 @@ class NextStepTest {
                 .isEqualTo(offered && facts.equals("shared"));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "1, first halted nofile, true",
-        "1, first halted, true",
-        "1, first halted signed, false",
-        "1, first halted lowered, false",
-        "1, first halted recovered, false",
-        "1, first rpc nofile, false",
-        "1, first halted nofile signed, false",
-        "1, first halted nofile copied, false",
-        "1, first halted nofile recovered, false",
-        "501, halted nofile, false"
-    })
-    void closedFirstHeightIsReopenedOnlyDownToAStateFile(long mark, String facts, boolean offered) {
-        Advice advice = table(mark, facts).afterRefusal(ReasonCode.ROUND_REGRESSION);
-
-        assertThat(steps(advice)).isEmpty();
-        assertThat(advice.remedies().isEmpty()).isEqualTo(!offered);
-        assertThat(advice.sentence().contains("--height 1 --round NUMBER --step NAME"))
-                .isEqualTo(offered);
-    }
-
-    @Test
-    void sharesAcceptTheRoundAndStepOfAReopenedHeight() {
-        Advice advice = table(1, "first halted shared").afterRefusal(ReasonCode.ROUND_REGRESSION);
-
-        assertThat(advice.remedies())
-                .filteredOn(remedy -> remedy.command().contains("accept-lowering"))
-                .singleElement()
-                .satisfies(accept -> assertThat(accept.arguments()).contains("--height", "--round", "--step"));
-    }
-
     @Test
     void onlyAKeyThatIsKnownToHaveVotedIsUnjailed() {
         assertThat(steps(table(20, "rpc").outsideTheSet(false))).isEmpty();
@@ -144,12 +112,9 @@ class NextStepTest {
 
     private static NextStep table(long height, String facts) {
         Function<String, Boolean> flag = word -> facts.contains(word) ? true : null;
-        long newest = facts.contains("first") ? 0 : NEWEST;
         boolean halted = facts.contains("halted");
         boolean rpc = halted || facts.contains("rpc");
         HeightRoundStep mark = HeightRoundStep.endOf(height);
-        LedgerReport.Lowered lowered = new LedgerReport.Lowered(
-                7, LedgerReport.Mark.of(HeightRoundStep.endOf(900)), LedgerReport.Mark.of(mark), true, "mistyped");
         KeyReport key = new KeyReport(
                 "one",
                 "ed25519",
@@ -160,7 +125,7 @@ class NextStepTest {
                 facts.contains("signed") ? 3 : 0,
                 "enrolled",
                 null,
-                facts.contains("lowered") ? lowered : null,
+                null,
                 flag.apply("unconfirmed"),
                 null,
                 flag.apply("nofile"),
@@ -171,16 +136,16 @@ class NextStepTest {
                         "a.toml",
                         new Situation.Holder(HolderKind.THIS_MEMBER, "a"),
                         rpc ? RpcSituation.CONFIRMS : RpcSituation.NONE,
-                        halted ? OptionalLong.of(newest + 1) : OptionalLong.empty())
+                        halted ? OptionalLong.of(NEWEST + 1) : OptionalLong.empty())
                 .about(new Situation.Request(
-                        Optional.of(new HeightRoundStep(newest + 1, 0, Step.PREVOTE)),
+                        Optional.of(new HeightRoundStep(NEWEST + 1, 0, Step.PREVOTE)),
                         Optional.of(mark),
                         false,
                         Optional.empty()));
         return new NextStep(
                 key,
                 situation,
-                rpc ? Optional.of(newest) : Optional.empty(),
+                rpc ? Optional.of(NEWEST) : Optional.empty(),
                 facts.contains("recovered"),
                 facts.contains("shared"),
                 facts.contains("several"));
