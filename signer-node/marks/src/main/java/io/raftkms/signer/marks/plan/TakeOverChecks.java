@@ -302,7 +302,12 @@ final class TakeOverChecks {
         String digits = reply.get().typed().strip();
         long typed = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
         boolean isBlind = shownHeight() == 0 && guards.height().isEmpty();
-        if (isBlind && typed == 0) {
+        // After a reset of the chain, a returning key's mark has closed height 1 anyway.
+        boolean firstHeightOpen = facts.ledger()
+                .key(intent.key())
+                .map(known -> known.mark().nextHeight() <= 1)
+                .orElse(true);
+        if (isBlind && typed == 0 && firstHeightOpen) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
                     "a chain without a block cannot be taken over by its height",
