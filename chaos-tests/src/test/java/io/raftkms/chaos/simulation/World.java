@@ -233,12 +233,15 @@ final class World {
 
     void run(int ticks) {
         for (int tick = 0; tick < ticks; tick++) {
+            // A chain from an export has no blocks to miss below its first height.
+            long beforeFirstBlock = chain.height() == 0 ? chain.closedHeight() : 0;
             now = now.plus(TICK);
             chain.advance();
             nodes.started().stream().filter(node -> linked).forEach(this::serveNext);
             if (!nodesAreHealthy() || chain.jailed()) {
                 lastHindered = chain.height();
             }
+            lastHindered = Math.max(lastHindered, beforeFirstBlock);
             rpc.tick();
             leader.read(rpc, now).ifPresent(this::follow);
         }
