@@ -120,7 +120,9 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
                 "--chain-waits needs --state: only the old signer's state file shows what the key"
                         + " has signed at the halted height");
         require(height == null || withoutFile, "--height cannot be combined with --state or --new-chain");
-        require(height == null || height >= 1, "--height must be 1 or more, not " + height);
+        require(
+                height == null || height >= 1,
+                "--height must be 1 or more, not " + height + "; before the first block, use --new-chain or --state");
         require(seconds >= 0, "--wait must be 0 or more, not " + seconds);
         watch.check(this);
         require(!watch.watches() || !stateFiles.isEmpty(), "--watch-blocks needs --state");

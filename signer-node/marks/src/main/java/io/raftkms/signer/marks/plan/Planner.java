@@ -349,6 +349,10 @@ public final class Planner {
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
+        // After a reset of the chain, a returning key's mark has closed height 1 anyway.
+        if (floor == 0 && state.filter(known -> known.mark().nextHeight() > 1).isEmpty()) {
+            throw takeOver.withoutFirstBlock();
+        }
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
                 : submit();

@@ -302,19 +302,6 @@ final class TakeOverChecks {
         String digits = reply.get().typed().strip();
         long typed = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
         boolean isBlind = shownHeight() == 0 && guards.height().isEmpty();
-        // After a reset of the chain, a returning key's mark has closed height 1 anyway.
-        boolean firstHeightOpen = facts.ledger()
-                .key(intent.key())
-                .map(known -> known.mark().nextHeight() <= 1)
-                .orElse(true);
-        if (isBlind && typed == 0 && firstHeightOpen) {
-            throw new CommandException(
-                    MessageCode.NOT_CONFIRMED,
-                    "a chain without a block cannot be taken over by its height",
-                    withFile(
-                            "Do not type 1 instead, because the key could then not vote for the first block. If the key"
-                                    + " has never signed on this chain, add --new-chain. Otherwise, "));
-        }
         if (isBlind && typed < 0) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
@@ -333,6 +320,16 @@ final class TakeOverChecks {
                             + " the RPC node is in sync, or use a different RPC node.");
         }
         return typed;
+    }
+
+    /** The lowest mark that a takeover by height can give is the end of height 1. */
+    CommandException withoutFirstBlock() {
+        return new CommandException(
+                MessageCode.NOT_CONFIRMED,
+                "a chain without a block cannot be taken over by its height",
+                withFile(
+                        "Do not type 1 instead, because the key could then not vote for the first block. If the key"
+                                + " has never signed on this chain, add --new-chain. Otherwise, "));
     }
 
     private <T> Optional<T> readable(Evidence<T> evidence) {

@@ -398,6 +398,29 @@ class PlannerTest {
     }
 
     @Test
+    void firstHeightStaysOpenIfRpcReturnsWithoutABlock() {
+        chain.unreadable = true;
+        Intent stopped = answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, Statement.STOPPED);
+        Intent typed = answer(stopped, CHAIN_HEIGHT, "0");
+        chain.unreadable = false;
+        chain.newest = 0;
+
+        assertRefused(typed, MessageCode.NOT_CONFIRMED);
+    }
+
+    @Test
+    void sealedKeyReturnsWithItsMarkToAChainWithoutABlock() {
+        sealAt(90);
+        chain.unreadable = true;
+
+        carryOut(answer(Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED), CHAIN_HEIGHT, "0"));
+
+        assertThat(state().sealed()).isFalse();
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(90));
+        assertThat(state().lacksStateFile()).isTrue();
+    }
+
+    @Test
     void scriptMustGiveTheHeightOfAnUnreadableChain() {
         chain.unreadable = true;
 
