@@ -114,7 +114,8 @@ class MarkSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1798906837525L, 1798924392024L, 1798947193553L, 1798947193630L, 1798949160476L, 1798949608425L})
+    @ValueSource(
+            longs = {1798906837525L, 1798924392024L, 1798947193553L, 1798947193630L, 1798949160476L, 1798949608425L})
     @Tag("slow")
     void takeoverBeforeTheFirstBlockKeepsEveryPromise(long seed) throws IOException {
         Simulation.Result result = Simulation.run(fixtures, History.of(seed));
