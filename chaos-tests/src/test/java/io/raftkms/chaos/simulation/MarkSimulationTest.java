@@ -115,7 +115,15 @@ class MarkSimulationTest {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {1798906837525L, 1798924392024L, 1798947193553L, 1798947193630L, 1798949160476L, 1798949608425L})
+            longs = {
+                1798906837525L,
+                1798924392024L,
+                1798947193553L,
+                1798947193630L,
+                1798949160476L,
+                1798949608425L,
+                1798954122991L, // a repeated import of the export at height 0
+            })
     @Tag("slow")
     void takeoverBeforeTheFirstBlockKeepsEveryPromise(long seed) throws IOException {
         Simulation.Result result = Simulation.run(fixtures, History.of(seed));

@@ -4,7 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -38,14 +38,10 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
     /**
      * Takes the highest file. Among equals it prefers a file that proves its last signature, which can then be repeated.
      *
+     * @param seal the seal that the import lifts, or has lifted. Before the chain's first block, its export has height 0
      * @throws CommandException if a file is damaged, or belongs to another key or chain
      */
-    static ChosenFile among(List<SignerFile> files, KeyId key, Consumer<String> say) {
-        return among(files, key, Optional.empty(), say);
-    }
-
-    /** @param state if the key was sealed before the chain's first block, its own export has height 0 */
-    static ChosenFile among(List<SignerFile> files, KeyId key, Optional<KeyState> state, Consumer<String> say) {
+    static ChosenFile among(List<SignerFile> files, KeyId key, Optional<Seal> seal, Consumer<String> say) {
         Predicate<SignerFile> proves = file -> read(file, key) instanceof ImportedState.Reusable;
         boolean proven = files.stream().anyMatch(proves);
         files.forEach(file -> requireOwn(file, key, proven));
@@ -75,8 +71,7 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
                 new SignerFile(highest.path(), highest.content(), handedOverTo),
                 key,
                 handedOverTo != null
-                        || state.filter(one -> one.sealed() && one.mark().height() == 0)
-                                .isPresent());
+                        || seal.filter(last -> last.at().height() == 0).isPresent());
     }
 
     private static void requireOwn(SignerFile file, KeyId key, boolean proven) {

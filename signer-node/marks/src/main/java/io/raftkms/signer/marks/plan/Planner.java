@@ -270,7 +270,7 @@ public final class Planner {
 
     private Plan continued(KeyState enrolled) {
         if (intent.claim() instanceof Claim.FromFiles given && !intent.takeOver()) {
-            file = Optional.of(ChosenFile.among(given.files(), key, this::say));
+            file = Optional.of(ChosenFile.among(given.files(), key, enrolled.seal(), this::say));
         }
         Plan done = done(enrolled);
         if (intent.takeOver() && enrolled.lacksStateFile() && !facts.chain().hasRpc()) {
@@ -295,7 +295,8 @@ public final class Planner {
     }
 
     private Plan fromFiles(Claim.FromFiles given) {
-        ChosenFile chosen = ChosenFile.among(given.files(), key, state, this::say);
+        ChosenFile chosen =
+                ChosenFile.among(given.files(), key, state.filter(KeyState::sealed).flatMap(KeyState::seal), this::say);
         file = Optional.of(chosen);
         boolean belowSeal = state.filter(
                         one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)
