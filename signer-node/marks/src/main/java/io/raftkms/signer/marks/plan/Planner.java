@@ -295,8 +295,8 @@ public final class Planner {
     }
 
     private Plan fromFiles(Claim.FromFiles given) {
-        ChosenFile chosen =
-                ChosenFile.among(given.files(), key, state.filter(KeyState::sealed).flatMap(KeyState::seal), this::say);
+        ChosenFile chosen = ChosenFile.among(
+                given.files(), key, state.filter(KeyState::sealed).flatMap(KeyState::seal), this::say);
         file = Optional.of(chosen);
         boolean belowSeal = state.filter(
                         one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)
