@@ -255,9 +255,12 @@ public final class Planner {
             return intent.takeOver();
         }
         HeightRoundStep at = ChosenFile.highest(given.files());
-        if (intent.stage() != Stage.SUBMISSION
-                && intent.has(Statement.NEVER_USED_ELSEWHERE)
-                && enrolled.seal().filter(seal -> at.equals(seal.at())).isPresent()) {
+        // A state file has only one position at height 0.
+        boolean atSeal = enrolled.seal()
+                .map(seal -> seal.at().height() == 0 ? HeightRoundStep.ZERO : seal.at())
+                .filter(at::equals)
+                .isPresent();
+        if (intent.stage() != Stage.SUBMISSION && intent.has(Statement.NEVER_USED_ELSEWHERE) && atSeal) {
             return true;
         }
         boolean unsealedByIt = intent.stage() != Stage.SUBMISSION
