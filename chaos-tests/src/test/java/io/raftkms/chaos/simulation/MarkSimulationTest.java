@@ -123,9 +123,10 @@ class MarkSimulationTest {
                 1798949160476L,
                 1798949608425L,
                 1798954122991L, // a repeated import of the export at height 0
+                1798969872195L, // the nodes restart in the tick in which RPC confirms the mark
             })
     @Tag("slow")
-    void takeoverBeforeTheFirstBlockKeepsEveryPromise(long seed) throws IOException {
+    void historyThatOnceFailedKeepsEveryPromise(long seed) throws IOException {
         Simulation.Result result = Simulation.run(fixtures, History.of(seed));
 
         assertThat(result.broken()).as("%s", result).isEmpty();

@@ -233,19 +233,25 @@ final class World {
 
     void run(int ticks) {
         for (int tick = 0; tick < ticks; tick++) {
-            // A chain from an export has no blocks to miss below its first height.
-            long beforeFirstBlock = chain.height() == 0 ? chain.closedHeight() : 0;
+            // A node can restart within one tick.
+            noteHindrance();
             now = now.plus(TICK);
             chain.advance();
             nodes.started().stream().filter(node -> linked).forEach(this::serveNext);
-            if (!nodesAreHealthy() || chain.jailed()) {
-                lastHindered = chain.height();
-            }
-            lastHindered = Math.max(lastHindered, beforeFirstBlock);
+            noteHindrance();
             rpc.tick();
             leader.read(rpc, now).ifPresent(this::follow);
         }
         book.conflicts().forEach(this::judge);
+    }
+
+    private void noteHindrance() {
+        if (chain.height() == 0) {
+            // A chain from an export has no blocks to miss below its first height.
+            lastHindered = chain.closedHeight();
+        } else if (!nodesAreHealthy() || chain.jailed()) {
+            lastHindered = chain.height();
+        }
     }
 
     /** Answers a node's next request, if it has one. */
