@@ -35,13 +35,13 @@ import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.SettingAssertions;
 import io.raftkms.consensus.ratis.StalledLeader;
 import io.raftkms.consensus.ratis.StepDownWait;
+import io.raftkms.consensus.ratis.StorageStart;
 import io.raftkms.consensus.ratis.UnreachableVoters;
 import io.raftkms.consensus.ratis.VoteGracePeriod;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DirectoryWatch;
 import io.raftkms.consensus.storage.VoteDirectoryFsync;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +61,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
@@ -242,11 +241,7 @@ final class RunningRaft {
             started = RaftServer.newBuilder()
                     .setServerId(GroupLayout.peerId(settings.self()))
                     .setGroup(group)
-                    // Ratis recovers an existing directory or refuses it, and creates one only if there is none.
-                    .setOption(
-                            Files.exists(layout.directory())
-                                    ? RaftStorage.StartupOption.RECOVER
-                                    : RaftStorage.StartupOption.FORMAT)
+                    .setOption(StorageStart.prepare(properties, layout.directory()))
                     .setProperties(properties)
                     .setParameters(parameters)
                     .setStateMachine(stateMachine)

@@ -2,9 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.storage.DataDirectory;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -33,7 +31,6 @@ public final class RatisProperties {
 
     public static RaftProperties of(MemberSettings settings, MemberSettings.Member self, RatisTuning tuning) {
         RaftProperties properties = new RaftProperties();
-        storage(properties, settings);
         durability(properties);
         log(properties, tuning);
         appender(properties);
@@ -42,11 +39,6 @@ public final class RatisProperties {
         snapshots(properties, tuning);
         grpc(properties, settings.bindHost(), self.raftPort());
         return properties;
-    }
-
-    private static void storage(RaftProperties properties, MemberSettings settings) {
-        DataDirectory data = new DataDirectory(settings.dataDirectory());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(data.raft().toFile()));
     }
 
     /** An entry counts only once it is durable, and a damaged log stops the member instead of being truncated. */

@@ -16,6 +16,7 @@ import io.raftkms.consensus.ratis.LedgerStateMachine;
 import io.raftkms.consensus.ratis.MemberThreads;
 import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
+import io.raftkms.consensus.ratis.StorageStart;
 import io.raftkms.consensus.ratis.StoredMarks;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.MemberStore;
@@ -61,7 +62,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -126,7 +126,7 @@ public final class PortlessMember implements SweptMember {
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(layout.group(false))
-                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setOption(StorageStart.prepare(properties, layout.directory()))
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachine(stateMachine)
