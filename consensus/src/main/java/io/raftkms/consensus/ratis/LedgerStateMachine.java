@@ -15,6 +15,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
 import io.raftkms.consensus.storage.DiskFault;
+import io.raftkms.consensus.storage.GroupFile;
 import io.raftkms.consensus.storage.KnownLog;
 import io.raftkms.consensus.storage.LogDirectory;
 import io.raftkms.consensus.storage.LogPosition;
@@ -163,6 +164,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
+        GroupFile.in(raftStorage.getStorageDir().getCurrentDir().toPath())
+                .requireLoaded(division().getRaftConf().getLogEntryIndex());
         SerialVoteFile.install(raftStorage, failStop);
         guard.logDirectory().keepFirstVote();
         RaftTimers.attachToNextLog(logTasks);

@@ -56,6 +56,17 @@ public final class GroupFile {
         DurableFiles.forceDirectory(file.getParent());
     }
 
+    /**
+     * Fails if a starting Ratis has not read the file. That can happen after the start checks, for lack of a descriptor.
+     *
+     * @param loaded the index of the membership that Ratis has; -1 for the configured members
+     */
+    public void requireLoaded(long loaded) throws IOException {
+        if (indexIn(file) > loaded) {
+            throw new IOException("the membership file " + file + " could not be read");
+        }
+    }
+
     /** Like {@link #require}, but also replaces a membership with a higher index, which was never committed. */
     void replace(LogEntryProto group) throws IOException {
         DurableFiles.replace(file, group.toByteArray());

@@ -41,6 +41,16 @@ class GroupFileTest {
         assertThat(there()).isEqualTo(group(9));
     }
 
+    /** Ratis only logs that its read failed, and then has the configured members. */
+    @Test
+    void refusesAStartWithoutTheSavedMembership() throws IOException {
+        file.requireLoaded(-1);
+        file.require(group(0));
+
+        file.requireLoaded(0);
+        assertThatThrownBy(() -> file.requireLoaded(-1)).isInstanceOf(IOException.class);
+    }
+
     @Test
     void replacesAFileWithoutAMembership() throws IOException {
         Files.writeString(file.path(), "zzz");
