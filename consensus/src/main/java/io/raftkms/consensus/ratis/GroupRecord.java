@@ -29,6 +29,11 @@ public final class GroupRecord {
         this.failStop = failStop;
     }
 
+    /** See {@link GroupFile#requireLoaded}. */
+    void requireLoaded(long index) throws IOException {
+        file.requireLoaded(index);
+    }
+
     /**
      * Called when Ratis reports that it has written the membership to its file. The membership is durable when this
      * returns; otherwise the process exits. Called by the applying thread and by the thread that installs snapshots.

@@ -15,7 +15,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
 import io.raftkms.consensus.storage.DiskFault;
-import io.raftkms.consensus.storage.GroupFile;
 import io.raftkms.consensus.storage.KnownLog;
 import io.raftkms.consensus.storage.LogDirectory;
 import io.raftkms.consensus.storage.LogPosition;
@@ -164,9 +163,11 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
-        GroupFile.in(raftStorage.getStorageDir().getCurrentDir().toPath())
-                .requireLoaded(division().getRaftConf().getLogEntryIndex());
-        SerialVoteFile.install(raftStorage, failStop);
+        groups.requireLoaded(division().getRaftConf().getLogEntryIndex());
+        SerialVoteFile.install(
+                raftStorage,
+                failStop,
+                term -> guard.requireLoaded(term, division().getRaftLog().getNextIndex() - 1));
         guard.logDirectory().keepFirstVote();
         RaftTimers.attachToNextLog(logTasks);
         groups.beforeInstallation(this::awaitIdle);
@@ -517,6 +518,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
         /** The last index of the snapshot that the start checks found; -1 for none. */
         long snapshotAtStart();
+
+        /** Fails if Ratis has started with an older term or a shorter log than the start checks found. */
+        void requireLoaded(long term, long lastIndex) throws IOException;
 
         /** The record of changes to the log's segments. */
         LogDirectory logDirectory();

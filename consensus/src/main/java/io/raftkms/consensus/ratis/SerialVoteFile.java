@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,20 +27,28 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
     private final RaftStorageMetadataFile file;
     private final Path path;
     private final FailStop failStop;
+    private final CheckedConsumer<Long, IOException> loaded;
 
-    SerialVoteFile(RaftStorageMetadataFile file, Path path, FailStop failStop) {
+    SerialVoteFile(
+            RaftStorageMetadataFile file, Path path, FailStop failStop, CheckedConsumer<Long, IOException> loaded) {
         this.file = file;
         this.path = path;
         this.failStop = failStop;
+        this.loaded = loaded;
     }
 
-    /** Wraps the vote file of an initialized storage. Uses private fields of Ratis 3.3. */
+    /**
+     * Wraps the vote file of an initialized storage. Uses private fields of Ratis 3.3.
+     *
+     * @param loaded gets the term after Ratis has opened its log, and before it takes a role; may fail the start
+     */
     @SuppressWarnings("unchecked") // Ratis uses the content of the reference only through this interface.
-    static void install(RaftStorage storage, FailStop failStop) throws IOException {
+    static void install(RaftStorage storage, FailStop failStop, CheckedConsumer<Long, IOException> loaded)
+            throws IOException {
         Path path = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
         try {
             ((AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref"))
-                    .updateAndGet(file -> new SerialVoteFile(file, path, failStop));
+                    .updateAndGet(file -> new SerialVoteFile(file, path, failStop, loaded));
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot guard the Raft vote file in this version of Ratis", e);
         }
@@ -51,9 +60,12 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
         return field.get(owner);
     }
 
+    /** Ratis calls this only at its start. */
     @Override
     public RaftStorageMetadata getMetadata() throws IOException {
-        return file.getMetadata();
+        RaftStorageMetadata vote = file.getMetadata();
+        loaded.accept(vote.getTerm());
+        return vote;
     }
 
     /**

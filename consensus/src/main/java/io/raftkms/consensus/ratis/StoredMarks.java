@@ -13,11 +13,13 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.storage.LogDirectory;
 import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.LogScan;
 import io.raftkms.consensus.storage.MarkChangeKind;
 import io.raftkms.consensus.storage.MemberStore;
 import io.raftkms.consensus.storage.Watermark.MarkChange;
 import io.raftkms.consensus.storage.Watermark.RestoredMark;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,16 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
     @Override
     public long snapshotAtStart() {
         return store.raftData().snapshot().map(LogPosition::index).orElse(-1L);
+    }
+
+    @Override
+    public void requireLoaded(long term, long lastIndex) throws IOException {
+        LogScan found = store.raftData();
+        if (term < found.voteTerm() || Math.max(lastIndex, snapshotAtStart()) < found.highestIndex()) {
+            throw new IOException("Raft loaded term " + term + " and a log up to entry " + lastIndex + " from "
+                    + store.current() + ", but the start checks found term " + found.voteTerm() + " and entry "
+                    + found.highestIndex());
+        }
     }
 
     @Override

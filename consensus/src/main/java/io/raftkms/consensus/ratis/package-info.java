@@ -20,6 +20,9 @@
  *   <tr><td>{@code SerialVoteFile} *: fields {@code RaftStorageImpl.metaFile} and {@code MetaFile.ref}<td>that election
  *       and another thread can write {@code raft-meta.tmp} at the same time
  *       <td>{@code RaftStorageMetadataFileImpl.persist} is synchronized
+ *   <tr><td>{@code StorageStart}, and the {@code requireLoaded} methods<td>a starting Ratis takes a failed listing or
+ *       {@code stat} for a missing or empty file, and starts without its votes, log or membership
+ *       <td>these failures end the start
  *   <tr><td>{@code VoteDirectoryFsync} (consensus.storage), {@code DurableVoteRpc}
  *       <td>{@code AtomicFileOutputStream.close}, with which {@code RaftStorageMetadataFileImpl} writes term and vote,
  *       renames the file without an fsync of its directory. After a power failure the older vote can reappear

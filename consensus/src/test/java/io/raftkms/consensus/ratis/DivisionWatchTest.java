@@ -44,7 +44,7 @@ class DivisionWatchTest {
         member.deliver(sent("b", 1, -1, member.group(0, 1)));
         RaftServer.Division division = member.division();
         storage = division.getRaftStorage();
-        SerialVoteFile.install(storage, failStop);
+        SerialVoteFile.install(storage, failStop, term -> {});
         watch = new DivisionWatch(
                 division.getRaftServer(),
                 division,

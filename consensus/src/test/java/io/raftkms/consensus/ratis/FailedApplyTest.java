@@ -97,6 +97,9 @@ class FailedApplyTest {
         }
 
         @Override
+        public void requireLoaded(long term, long lastIndex) {}
+
+        @Override
         public LogDirectory logDirectory() {
             return null;
         }

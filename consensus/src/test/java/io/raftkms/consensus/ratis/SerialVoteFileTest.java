@@ -76,7 +76,7 @@ class SerialVoteFileTest {
                 .setStorageFreeSpaceMin(SizeInBytes.ZERO)
                 .build()) {
             storage.initialize();
-            SerialVoteFile.install(storage, failStop);
+            SerialVoteFile.install(storage, failStop, term -> {});
 
             storage.getMetadataFile().persist(vote(3));
             storage.getMetadataFile().persist(vote(2));
@@ -98,7 +98,7 @@ class SerialVoteFileTest {
                 writer.accept(vote);
             }
         };
-        return new SerialVoteFile(file, Files.writeString(directory.resolve("raft-meta"), ""), failStop);
+        return new SerialVoteFile(file, Files.writeString(directory.resolve("raft-meta"), ""), failStop, term -> {});
     }
 
     private static Thread write(SerialVoteFile file, long term) {
