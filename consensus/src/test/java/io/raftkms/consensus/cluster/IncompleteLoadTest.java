@@ -49,6 +49,7 @@ class IncompleteLoadTest extends OwnCluster {
         assertStartFailsOnlyWhileItFinds(current.resolve("raft-meta"), "term=0\nvotedFor=\n");
     }
 
+    /** Ratis deletes the segment. Unless it is put back, as here, the next start meets a disk that has lost data. */
     @Test
     void startFailsWithoutTheOpenSegment() throws IOException {
         assertStartFailsOnlyWhileItFinds(openSegment(), "");
