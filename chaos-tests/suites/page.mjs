@@ -11,7 +11,8 @@ import { checkWeek } from './page-week.mjs';
 const [place, screenshots] = process.argv.slice(2).map(path => resolve(path));
 
 const START_MS = 60_000;
-const KILL_MS = 60_000;
+/** The demo kills the leader after a number of heights, so this wait depends on the machine. */
+const KILL_MS = 180_000;
 /** From the leader's death until the page shows another one: an election and two looks of the page. */
 const FAILOVER_MS = 10_000;
 const PHONE = 360;
