@@ -32,6 +32,7 @@ final class ChainMoves implements HostedRun {
 
     private static final String RELAY = "node-host";
     private static final Middle SENDING_KEYS = Middle.afterPrinting("certificate (SHA-256)");
+    private static final Middle ASKING = Middle.afterPrinting("Type \"stopped\"");
 
     private final HostedMembers members;
     private final CommandFault fault;
@@ -72,10 +73,10 @@ final class ChainMoves implements HostedRun {
                 HostedMembers.freeAddress(),
                 "--rpc",
                 second.other().rpc());
-        takeOver(second, direct, Middle.afterPrinting(" is at height "));
+        takeOver(second, direct, ASKING);
 
         admitRelay();
-        // Without a terminal the take-over begins after our node has stopped, so the relay reads the other node.
+        // A repeated take-over begins after our node has stopped, so the relay reads the other node.
         String rpcPort = String.valueOf(third.other().rpcPort());
         String relayed = add(third, true, "--relay", RELAY, "--relay-rpc", rpcPort, "--threshold", "2");
         takeOver(third, relayed, Middle.afterPrinting("enrolled: "));
@@ -151,7 +152,7 @@ final class ChainMoves implements HostedRun {
         checkCommits("admit the relay");
     }
 
-    /** Stops the node, which is the old signer, and starts it again while the command runs. */
+    /** Follows the manual: the node, which is the old signer, runs until the command asks whether it is stopped. */
     private void takeOver(SdkChain chain, String address, Middle middle)
             throws IOException, InterruptedException, ExecutionException {
         ChainNode node = chain.ours();
@@ -161,16 +162,22 @@ final class ChainMoves implements HostedRun {
                 missed(chain, before, chain.firstSigned(chain.awaitOurNode())).size();
 
         Member asked = fault.prepare(members);
+        Member leader = members.leader();
+        List<String> words = new ArrayList<>(List.of("chain", "take-over", chain.id(), "--yes", "--wait", "90"));
+        ChildProcess command = members.startAtTerminal(asked, words);
+        Waiting.until("the question of " + command.name(), () -> ASKING.isReached(command));
         long stopped = chain.height();
         node.stop();
         Files.move(node.keyFile(), savedKey(chain));
         node.signBy(address);
+        command.type("stopped");
         FutureTask<Long> back = new FutureTask<>(() -> {
             node.start();
             return chain.awaitOurNode();
         });
         new Thread(back, "start-node").start();
-        run(asked, List.of("chain", "take-over", chain.id(), "--old-signer-stopped", "--yes", "--wait", "90"), middle);
+        words.add("--old-signer-stopped");
+        complete(fault.finish(command, leader, middle), asked, words);
         long signed = chain.firstSigned(back.get());
         long missed = missed(chain, stopped, signed).size();
         System.out.printf(
@@ -210,9 +217,14 @@ final class ChainMoves implements HostedRun {
         checkCommits("remove " + chain.id());
     }
 
-    /** Runs a command that needs only a majority. Only a killed leader may interrupt it, and one repetition completes it. */
+    /** Runs a command that needs only a majority. */
     private void run(Member asked, List<String> words, Middle middle) throws IOException, InterruptedException {
-        ChildProcess command = fault.attempt(members, asked, words, middle);
+        complete(fault.attempt(members, asked, words, middle), asked, words);
+    }
+
+    /** Only a killed leader may have interrupted the command, and one repetition with these words completes it. */
+    private void complete(ChildProcess command, Member asked, List<String> words)
+            throws IOException, InterruptedException {
         report(command);
         boolean interrupted =
                 fault == CommandFault.LEADER_KILLED && command.exitCode().orElseThrow() != 0;

@@ -41,11 +41,15 @@ enum CommandFault {
         return followers.get(0);
     }
 
-    /** Runs a command to its end, whatever its exit code. With {@link #LEADER_KILLED}, kills the leader in its middle. */
+    /** Starts a command, and {@linkplain #finish finishes} it. */
     ChildProcess attempt(HostedMembers members, Member asked, List<String> words, Middle middle)
             throws IOException, InterruptedException {
         Member leader = members.leader();
-        ChildProcess command = members.startOn(asked, words);
+        return finish(members.startOn(asked, words), leader, middle);
+    }
+
+    /** Runs a command to its end, whatever its exit code. With {@link #LEADER_KILLED}, kills the leader in its middle. */
+    ChildProcess finish(ChildProcess command, Member leader, Middle middle) throws InterruptedException {
         if (this == LEADER_KILLED) {
             Awaitility.await("the middle of " + command.name())
                     .atMost(Waiting.LIMIT)

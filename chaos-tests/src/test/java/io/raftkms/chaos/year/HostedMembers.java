@@ -158,10 +158,20 @@ final class HostedMembers implements AutoCloseable {
 
     /** Starts a command on a member's host. */
     ChildProcess startOn(Member member, List<String> words) throws IOException {
+        return start("raftkms " + String.join(" ", words), commandOn(member, words));
+    }
+
+    /** Starts a command on a member's host, at a terminal that reads what {@link ChildProcess#type} sends. */
+    ChildProcess startAtTerminal(Member member, List<String> words) throws IOException {
+        String line = Program.quoted(commandOn(member, words));
+        return start("raftkms " + String.join(" ", words), List.of("script", "-qec", line, "/dev/null"));
+    }
+
+    private List<String> commandOn(Member member, List<String> words) throws IOException {
         List<String> command = new ArrayList<>(hostOf(member));
         command.addAll(program.serving(words.toArray(String[]::new)));
         command.addAll(List.of("-c", member.configuration().toString()));
-        return start("raftkms " + String.join(" ", words), command);
+        return command;
     }
 
     /** Starts a command on the nodes' host. */
@@ -173,7 +183,8 @@ final class HostedMembers implements AutoCloseable {
         // A command may write into its working directory.
         List<String> line = new ArrayList<>(List.of("env", "--chdir=" + directory));
         line.addAll(command);
-        ChildProcess process = ChildProcess.start(name, line, directory.resolve("command-" + commands.size() + ".log"));
+        ChildProcess process =
+                ChildProcess.startWithInput(name, line, directory.resolve("command-" + commands.size() + ".log"));
         commands.add(process);
         return process;
     }
