@@ -629,6 +629,9 @@
             <!-- Otherwise both processes write the same file. -->
             <jqwik.database>target/jqwik-0${surefire.forkNumber}</jqwik.database>
             <raftkms.test.quiet>${raftkms.test.quiet}</raftkms.test.quiet>
+            <!-- The JDK's HTTP server writes head and body separately, so Nagle's algorithm would delay every answer.
+                 Only the first server in a process reads this property. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

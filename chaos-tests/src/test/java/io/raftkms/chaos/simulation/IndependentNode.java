@@ -17,8 +17,6 @@ final class IndependentNode implements AutoCloseable {
     private volatile Function<URI, RpcAnswers.Response> answers = uri -> UNAVAILABLE;
 
     IndependentNode() throws IOException {
-        // The JDK writes head and body separately, so Nagle's algorithm would delay every answer.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {

@@ -99,8 +99,6 @@ public final class FakeNode implements AutoCloseable {
         this.network = network;
         this.address = address;
         hasOnePartOf(10);
-        // The JDK writes head and body separately, so Nagle's algorithm would delay every answer.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/status", exchange -> answer(exchange, this::status));
         server.createContext("/validators", exchange -> answer(exchange, () -> validators(exchange)));
