@@ -1,0 +1,69 @@
+package io.raftkms.signer.admin.report;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The offer to wait until a chain has passed the mark. It comes before any advice to lower the mark, because waiting
+ * signs no height twice. The status and the commands use the same words.
+ *
+ * @param chainHeight the height of the chain's newest block
+ * @param markHeight the height of the mark
+ * @param blockInterval the measured time between two blocks; empty if it is unknown
+ */
+@NullMarked
+public record WaitForMark(long chainHeight, long markHeight, Optional<Duration> blockInterval) {
+    private static final long MINUTE = Duration.ofMinutes(1).toSeconds();
+    private static final long HOUR = Duration.ofHours(1).toSeconds();
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+
+    /** How many blocks the chain must make to reach the mark; 0 if it has reached the mark. */
+    public long blocks() {
+        return Math.max(0, markHeight - chainHeight);
+    }
+
+    /** About how long these blocks take, in whole seconds; empty if the block interval is unknown. */
+    public Optional<Duration> time() {
+        // A mistyped mark can be so high that the exact product overflows.
+        return blockInterval
+                .map(Duration::toMillis)
+                .filter(millis -> millis > 0)
+                .map(millis -> Duration.ofSeconds((long) Math.ceil((double) blocks() * millis / 1000)));
+    }
+
+    /** The offer as advice: it begins in lower case, and has no final period. */
+    public String advice() {
+        return "wait " + remaining();
+    }
+
+    /** The offer as full sentences, for a command's output. */
+    public String sentences() {
+        return "You can wait " + remaining() + ".";
+    }
+
+    private String remaining() {
+        return "until the chain has passed the mark at height " + markHeight + ", which takes "
+                + count(blocks(), "block")
+                + time().map(time -> " (about " + rounded(time.toSeconds()) + ")")
+                        .orElse("")
+                + ". Signing then resumes by itself. Until then the validator misses every block, which can get it"
+                + " jailed";
+    }
+
+    private static String rounded(long seconds) {
+        if (seconds < 2 * MINUTE) {
+            return count(seconds, "second");
+        }
+        if (seconds < 2 * HOUR) {
+            return count(Math.round((double) seconds / MINUTE), "minute");
+        }
+        return seconds < 2 * DAY
+                ? count(Math.round((double) seconds / HOUR), "hour")
+                : count(Math.round((double) seconds / DAY), "day");
+    }
+
+    private static String count(long number, String unit) {
+        return number + " " + unit + (number == 1 ? "" : "s");
+    }
+}
