@@ -6,6 +6,7 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.marks.rpc.Commit;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -30,6 +31,7 @@ final class BlockHistory {
     private final Deque<ReadBlock> untaken = new ArrayDeque<>();
     private Map<KeyId, Optional<Lowering>> lowerings = Map.of();
     private List<KeyState> sealed = List.of();
+    private Instant highestTime = Instant.MIN;
     private long readNanos;
 
     BlockHistory(String chainId, LongSupplier nanoTime) {
@@ -70,17 +72,23 @@ final class BlockHistory {
             }
         }
         ReadBlock block = ReadBlock.of(commit, ofKeys);
-        if (!marks.isEmpty() && commit.height() <= marks.lastKey() - BlockStrip.LENGTH) {
-            // The higher blocks were those of an earlier chain, or of a node that was wrong.
+        if (!marks.isEmpty() && replacesMarks(commit)) {
             marks.clear();
         }
         marks.put(commit.height(), block.mark());
+        highestTime = commit.height() == marks.lastKey() ? commit.time() : highestTime;
         marks.headMap(marks.lastKey() - BlockStrip.LENGTH, true).clear();
         readNanos = nanoTime.getAsLong();
         untaken.addLast(block);
         if (untaken.size() > BlockStrip.LENGTH) {
             untaken.removeFirst();
         }
+    }
+
+    /** Whether the higher blocks were those of a chain that was rolled back, or of a node that was wrong. */
+    private boolean replacesMarks(Commit commit) {
+        long below = marks.lastKey() - commit.height();
+        return below >= BlockStrip.LENGTH || (below >= 0 && commit.time().isAfter(highestTime));
     }
 
     /** The blocks that were added since the last call. */

@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * <p>{@link FollowerState} says when the chain is read. Everything that the status shows of the chain comes from the nodes
  * that are believed, and the {@link Witnesses} only add verified votes. But while the chain's addresses fail, a second follower
  * <i>stands in</i> with the nodes behind the relays. It serves the status and the record, and never writes to the ledger.
+ *
+ * <p>The follower begins again at the chain's newest block after a mark was lowered, and when the chain was rolled back. A
+ * rollback shows as a block that is lower than one that was compared, but newer. A node that merely lags has older blocks.
  */
 final class ChainFollower {
     /** So that a check ends soon, and the status is up to date. */
@@ -83,7 +86,6 @@ final class ChainFollower {
     private final VoteCheck check;
     private final BlockHistory history;
     private final ChainRpc node;
-    private final Witnesses witnesses;
     private final SkippedBlocks skippedBlocks;
     private final UnsettledHeights unsettled;
     private final LongSupplier nanoTime;
@@ -94,10 +96,13 @@ final class ChainFollower {
     private final Optional<ChainFollower> standIn;
 
     private Optional<NewestBlock> believed = Optional.empty();
+    private Witnesses witnesses;
     private HaltWatch halt;
     private NodeWatch own;
     private ChainValidators validators;
     private long next = NOT_BEGUN;
+    /** The last block that was compared, or the block at which the follower began. */
+    private Optional<NewestBlock> compared = Optional.empty();
     /** Whether commits were left out after an interruption, and have not been searched since. */
     private boolean skipped;
 
@@ -143,8 +148,7 @@ final class ChainFollower {
         this.check = new VoteCheck(settings, notes, history, shared, trusted);
         this.history = history;
         this.node = shared.readers().reader(settings, NodeRpc.CALL);
-        this.witnesses =
-                trusted ? Witnesses.of(settings, shared.readers(), shared.threads(), nanoTime) : Witnesses.NONE;
+        this.witnesses = newWitnesses();
         this.standIn = settings.untrustedNodes().map(nodes -> new ChainFollower(nodes, history, shared, false));
         this.skippedBlocks = new SkippedBlocks(node, nanoTime);
         this.state = new FollowerState(nanoTime);
@@ -158,6 +162,10 @@ final class ChainFollower {
         for (CommitResult result : CommitResult.values()) {
             shared.counts().apply(chainId, result).add(0);
         }
+    }
+
+    private Witnesses newWitnesses() {
+        return trusted ? Witnesses.of(settings, shared.readers(), shared.threads(), nanoTime) : Witnesses.NONE;
     }
 
     RpcSources settings() {
@@ -210,6 +218,10 @@ final class ChainFollower {
      */
     private void check(boolean leads) throws InterruptedException {
         check.remember();
+        if (check.takeLowering()) {
+            stopReading();
+            witnesses = newWitnesses();
+        }
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && check.keys().isEmpty());
         boolean looks = own.isDue(check.signedHeight()) && !check.keys().isEmpty();
@@ -289,6 +301,7 @@ final class ChainFollower {
         state.fallTo(Mode.IDLE);
         needsStandIn = false;
         next = NOT_BEGUN;
+        compared = Optional.empty();
         retry.reset();
         unsettled.reset();
         check.searchAgain();
@@ -347,9 +360,18 @@ final class ChainFollower {
         if (isTip) {
             believed = Optional.of(new NewestBlock(newest, status.time()));
         }
-        boolean restarted = isTip && newest < next - MOST_BEHIND;
-        if (next == NOT_BEGUN || restarted) {
+        boolean rolledBack = isTip
+                && compared.filter(
+                                last -> newest <= last.height() && status.time().isAfter(last.time()))
+                        .isPresent();
+        if (rolledBack) {
+            check.keys().forEach(WatchedKey::abandonSignatures);
+            witnesses = newWitnesses();
+        }
+        boolean farBelow = isTip && newest < next - MOST_BEHIND;
+        if (next == NOT_BEGUN || rolledBack || farBelow) {
             check.keys().forEach(WatchedKey::startRow);
+            compared = Optional.of(new NewestBlock(newest, status.time()));
             beginRow(Math.max(1, newest));
         } else if (next < newest - MOST_BEHIND) {
             next = newest - MOST_BEHIND;
@@ -439,6 +461,7 @@ final class ChainFollower {
                 return true;
             }
             compare(next, commit);
+            compared = Optional.of(new NewestBlock(next, commit.time()));
             if (state.is(Mode.FOLLOWING) && next >= halt.tip().orElseThrow().height()) {
                 halt.saw(commit);
                 believed = Optional.of(new NewestBlock(next, commit.time()));
@@ -610,8 +633,8 @@ final class ChainFollower {
                                 : kind.seen(notCompared(why), repair())));
         if (state.hasLaggedLong()) {
             found.add(ProblemKind.COMMIT_CHECK_LAGS.seen(
-                    "chain " + chainId + ": commits are checked late, because signing goes first. The newest ones are"
-                            + " still checked for a second signer",
+                    "chain " + chainId + ": commits are checked late, because signing goes first. A second signer may"
+                            + " be noticed late, or not at all",
                     "If this lasts, give the members and the relay more processor time"));
         }
         if (next != NOT_BEGUN

@@ -143,6 +143,13 @@ public final class CommitWatch {
         return Optional.ofNullable(chains.get(chainId)).map(ChainFollower::skippedBlocks);
     }
 
+    /** Whether this member leads, and has been checking the chain's commits late for a while. Any thread may ask. */
+    public boolean lags(String chainId) {
+        return Optional.ofNullable(chains.get(chainId)).stream()
+                .flatMap(chain -> chain.warnings().stream())
+                .anyMatch(warning -> warning.code() == ProblemKind.COMMIT_CHECK_LAGS);
+    }
+
     public boolean isOverloaded() {
         return shared.budget().isOverloaded();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * </pre>
  *
  * <p>A follower <i>lags</i> from when the {@link ReadBudget} denies it a read until it has caught up, or RPC keeps failing. It then still checks the
- * newest commit at every {@link #LOOK}.
+ * newest commit at every {@link #LOOK}, provided that its member keeps leading and the node answers in time.
  */
 @NullMarked
 final class FollowerState {

@@ -48,6 +48,7 @@ final class VoteCheck {
     private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
 
     private final Set<Long> foreignAt = new HashSet<>();
+    private boolean lowered;
 
     /** @param trusted false for a stand-in, whose findings are only warnings */
     VoteCheck(
@@ -90,9 +91,17 @@ final class VoteCheck {
         alarms.keySet().retainAll(ids);
         searches.keySet().retainAll(ids);
         for (KeyState key : enrolled) {
-            keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, shared.clock()))
-                    .remember(key);
+            WatchedKey watched = keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, shared.clock()));
+            lowered |= watched.isLoweredIn(key);
+            watched.remember(key);
         }
+    }
+
+    /** Whether a mark was lowered since the last call. */
+    boolean takeLowering() {
+        boolean taken = lowered;
+        lowered = false;
+        return taken;
     }
 
     /** @param next the lowest height that is yet to be compared */

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <table>
  * <caption>The first row that applies decides</caption>
- * <tr><td>no precommit of the key; the cluster signed one at the height<td>late
+ * <tr><td>no precommit of the key; the cluster signed one at the height, and not before a rollback<td>late
  * <tr><td>no precommit of the key; everything signed at the height is known<td>missing
  * <tr><td>exactly the vote that the cluster signed at the position<td>in time
  * <tr><td>{@link SecondSignerRule} finds a second signer<td>foreign
@@ -86,6 +86,8 @@ final class WatchedKey {
 
     private int sinceClaim;
     private long signedHeight;
+    /** The signatures up to this height were made for blocks that a rollback has discarded. */
+    private long abandonedUpTo;
 
     WatchedKey(KeyId key, Clock clock) {
         this.key = key;
@@ -120,7 +122,9 @@ final class WatchedKey {
         if (claim.isPresent() && ++sinceClaim > Attendance.WINDOW) {
             claim = Optional.empty();
         }
-        proposals.add(commit);
+        if (commit.height() > abandonedUpTo) {
+            proposals.add(commit);
+        }
         boolean inside = attendance.add(commit, result, set);
         if (!inside) {
             proposals.forget();
@@ -180,7 +184,20 @@ final class WatchedKey {
         return claim.filter(warning -> !isPausedForSecondSigner());
     }
 
+    /** Whether the mark was lowered between the state that was last remembered and this one. */
+    boolean isLoweredIn(KeyState now) {
+        return state.filter(before -> !before.lowering().equals(now.lowering())).isPresent();
+    }
+
+    /** The chain was rolled back. Unless the mark is lowered, the key signs nothing until the chain has reached it again. */
+    void abandonSignatures() {
+        abandonedUpTo = signedHeight;
+    }
+
     void remember(KeyState now) {
+        if (isLoweredIn(now)) {
+            abandonedUpTo = 0;
+        }
         if (!state.equals(Optional.of(now))) {
             signed.remember(now);
             proposals.remember(now);
@@ -337,6 +354,9 @@ final class WatchedKey {
     }
 
     private CommitResult absent(long height) {
+        if (height <= abandonedUpTo) {
+            return CommitResult.MISSING;
+        }
         if (signed.has(height)) {
             return CommitResult.LATE;
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -73,6 +74,22 @@ final class BlockRecord {
         return gaps;
     }
 
+    /**
+     * The heights below which these pages may lack a rollback: the last one before each page that repeats heights of the page
+     * before it in time. A member that has missed some pages still has the discarded blocks there.
+     */
+    static List<HeightRange> belowRepeats(List<BlockPage> given) {
+        List<BlockPage> byTime = given.stream()
+                .distinct()
+                .sorted(Comparator.comparingLong(BlockPage::timeMs))
+                .toList();
+        return IntStream.range(1, byTime.size())
+                .filter(at -> byTime.get(at).from() <= byTime.get(at - 1).to())
+                .mapToObj(at -> byTime.get(at).from() - 1)
+                .map(height -> new HeightRange(height, height))
+                .toList();
+    }
+
     long count(Predicate<BlockMark> counted) {
         return pages.stream()
                 .mapToLong(page -> LongStream.rangeClosed(page.from(), page.to())
@@ -102,7 +119,10 @@ final class BlockRecord {
         return rows.stream().sorted(Comparator.comparingLong(Miss::from)).toList();
     }
 
-    /** Adds the causes to a strip, and the blocks that its reader has not seen. */
+    /**
+     * Adds the causes to a strip, and the blocks that its reader has not seen. The record also overrules a vote that the reader
+     * saw in an earlier term, because the chain may have been rolled back since.
+     */
     BlockStrip complete(BlockStrip strip) {
         Map<Long, BlockMark> marks = new HashMap<>();
         Map<Long, String> causes = new HashMap<>();
@@ -119,10 +139,13 @@ final class BlockRecord {
         return BlockStrip.of(
                         strip.chainId(),
                         strip.height(),
-                        height -> strip.at(height) == BlockMark.NOT_SEEN
-                                ? marks.getOrDefault(height, BlockMark.NOT_SEEN)
-                                : strip.at(height),
+                        height -> better(strip.at(height), marks.getOrDefault(height, BlockMark.NOT_SEEN)),
                         strip.ageMs())
                 .with(causes);
+    }
+
+    /** Only a block that was read live shows who proposed it. */
+    private static BlockMark better(BlockMark read, BlockMark recorded) {
+        return recorded == BlockMark.NOT_SEEN || (read.hasVote() && recorded.hasVote()) ? read : recorded;
     }
 }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The request that explains a miss often arrives only when the fault is over. So a cause is shown within seconds, but it is stored,
  * counted and logged only when the validator votes again, or after {@link #SETTLE_MS}.
+ *
+ * <p>After a rollback of the chain, the record continues at the first block that was replaced, which {@link RecordEnd} finds.
  */
 @NullMarked
 final class ChainRecorder {
@@ -98,7 +100,16 @@ final class ChainRecorder {
     /** The next height to take; 0 before the first block. */
     private long next;
 
-    private long takenTimeMs;
+    private RecordEnd taken = RecordEnd.NONE;
+    /** Whether a rollback was looked for since the last block was taken. */
+    private boolean searched;
+    /** The last height that was recorded before the latest rollback. */
+    private long abandonedTo;
+    /** Earlier requests were for the blocks that a rollback has discarded. */
+    private long rolledBackMs = Long.MIN_VALUE;
+    /** This member's clock minus the chain's, when the newest block was read. */
+    private long readOffsetMs;
+
     private long missedInARow;
     private boolean wasSyncing;
     private long askedMs;
@@ -157,9 +168,9 @@ final class ChainRecorder {
     private void resume(ReadBlock first) throws InterruptedException {
         stored = around.latest();
         next = stored.last().map(page -> page.to() + 1).orElse(first.height());
-        takenTimeMs = stored.last().map(BlockPage::timeMs).orElse(0L);
+        taken = stored.last().map(RecordEnd::of).orElse(RecordEnd.NONE);
         // The node may still be catching up after the last stored miss.
-        long endMs = nowMs.getAsLong() - (first.timeMs() - takenTimeMs);
+        long endMs = nowMs.getAsLong() - (first.timeMs() - taken.timeMs());
         fault = stored.rows(new HeightRange(next - 1, next - 1)).stream()
                 .map(miss -> new MissJudge.Fault(MissCause.ofWord(miss.cause()), endMs - SETTLE_MS, endMs))
                 .filter(last -> last.isOfSigner() || last.cause() == MissCause.NODE)
@@ -170,18 +181,47 @@ final class ChainRecorder {
     }
 
     private void offer(ReadBlock block) {
-        if (block.height() < next - 1 && block.timeMs() > takenTimeMs) {
-            // The chain was restarted at a lower height.
-            judge(true);
-            store();
+        if (block.height() < next && taken.isOlderThan(block)) {
+            goBackTo(block.height());
             ahead.clear();
-            earlier.clear();
-            next = block.height();
+            searched = false;
         }
+        readOffsetMs = nowMs.getAsLong() - block.timeMs();
         pace.read(block, nowMs.getAsLong());
         ahead.put(block.height(), block);
         next = Math.max(next, block.height() - MOST_BEHIND);
         ahead.headMap(Math.max(next, block.height() - PAGE_BLOCKS)).clear();
+    }
+
+    /** Ends the record of a chain that was rolled back. */
+    private void goBackTo(long height) {
+        judge(true);
+        store();
+        stored = stored.within(new HeightRange(1, height - 1));
+        // The other members show the discarded blocks until they get a newer page.
+        storedMs = nowMs.getAsLong() - SETTLE_MS;
+        earlier.clear();
+        fault = Optional.empty();
+        missedInARow = 0;
+        next = height;
+    }
+
+    /** Goes back to the first block that a rollback has replaced, if any. Returns false if that has to be tried again. */
+    private boolean searchRollback() throws InterruptedException {
+        if (!retry.isOver()) {
+            return false;
+        }
+        try {
+            long first = taken.firstReplaced(next, around);
+            if (first < next) {
+                goBackTo(first);
+            }
+            searched = true;
+        } catch (IOException unreadable) {
+            retry.failed();
+            searched = retry.failures() >= READ_ATTEMPTS;
+        }
+        return searched;
     }
 
     /** If the leader has changed during an outage, only the blocks before it show the usual timing. */
@@ -218,14 +258,26 @@ final class ChainRecorder {
                     return;
                 }
             }
+            if (!searched && taken.suggestsRollback(block)) {
+                ahead.put(next, block);
+                if (!searchRollback()) {
+                    return;
+                }
+                continue;
+            }
             retry.reset();
+            if (next <= taken.height()) {
+                abandonedTo = taken.height();
+                rolledBackMs = readOffsetMs + (taken.timeMs() + block.timeMs()) / 2;
+            }
             ReadBlock before =
                     pending.isEmpty() ? earlier.peekLast() : pending.getLast().block();
             if (before != null && before.height() == next - 1) {
                 pace.proposed(before, block);
             }
             pending.addLast(new Pending(block, nowMs.getAsLong()));
-            takenTimeMs = block.timeMs();
+            taken = taken.followedBy(block);
+            searched = false;
             next++;
         }
     }
@@ -261,8 +313,9 @@ final class ChainRecorder {
         if (!all && !(due && around.mayAsk())) {
             return;
         }
-        MissEvidence evidence = new MissEvidence(around.observe(
-                Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height()));
+        long from =
+                Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height();
+        MissEvidence evidence = new MissEvidence(around.observe(from), rolledBackMs);
         askedMs = nowMs.getAsLong();
         pace.learn(List.copyOf(earlier), known, evidence.requests());
         MissJudge judge = new MissJudge(
@@ -316,7 +369,10 @@ final class ChainRecorder {
         stored = stored.plus(pages).within(new HeightRange(next - BlockStrip.LENGTH, next));
     }
 
-    /** Begins a new page at each block that was not seen. */
+    /**
+     * Begins a new page at each block that was not seen. Also begins one above the heights that a rollback has repeated,
+     * because {@link ChainWeek} takes a page that reaches beyond its newest block for a mere overlap.
+     */
     private List<BlockPage> pages(List<Judged> all) {
         List<Judged> seen = all.stream()
                 .filter(one -> one.block().mark() != BlockMark.NOT_SEEN)
@@ -326,6 +382,7 @@ final class ChainRecorder {
         for (int end = 1; end <= seen.size(); end++) {
             if (end == seen.size()
                     || end - first == PAGE_BLOCKS
+                    || seen.get(end - 1).block().height() == abandonedTo
                     || seen.get(end).block().height()
                             != seen.get(end - 1).block().height() + 1) {
                 pages.add(page(seen.subList(first, end)));

@@ -26,10 +26,12 @@ final class MissEvidence {
     private final Map<List<Object>, List<Asked>> byPosition;
     private final List<Asked> requests;
 
-    MissEvidence(List<Observations> members) {
+    /** @param sinceMs requests that arrived before this moment are left out */
+    MissEvidence(List<Observations> members, long sinceMs) {
         this.members = members;
         Map<Long, Asked> all = members.stream()
                 .flatMap(member -> member.requests().stream())
+                .filter(one -> one.arrivedMs() >= sinceMs)
                 .collect(Collectors.toMap(
                         one -> one.id() == 0 ? one.hashCode() : one.id(),
                         one -> one,

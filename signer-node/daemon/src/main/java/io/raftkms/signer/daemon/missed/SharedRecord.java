@@ -118,24 +118,34 @@ final class SharedRecord {
         if (own == null) {
             unreachable.add(member.self().name());
         }
-        BlockRecord record = own == null ? BlockRecord.EMPTY : new BlockRecord(own);
+        List<BlockPage> all = new ArrayList<>(own == null ? List.of() : own);
         for (MemberId other : others().toList()) {
             List<HeightRange> asked = List.of();
             for (int replies = 0; replies < MOST_REPLIES; replies++) {
-                List<HeightRange> gaps = record.gaps(range);
+                List<HeightRange> gaps = doubtful(all, range);
                 if (gaps.isEmpty() || gaps.equals(asked)) {
                     break;
                 }
                 asked = gaps;
                 Optional<List<BlockPage>> pages =
                         ask(other, question.apply(gaps)).join();
-                record = record.plus(pages.orElse(List.of()));
+                pages.ifPresent(all::addAll);
                 if (pages.isEmpty()) {
                     unreachable.add(other.name());
                 }
             }
         }
-        return new Collected(record.within(range), unreachable);
+        return new Collected(new BlockRecord(all).within(range), unreachable);
+    }
+
+    /** The heights for which another member may have a page, or a newer one from after a rollback. In ascending order. */
+    private static List<HeightRange> doubtful(List<BlockPage> pages, HeightRange range) {
+        Stream<HeightRange> gaps = new BlockRecord(pages)
+                .gaps(range).stream().map(gap -> new HeightRange(Math.max(range.from(), gap.from() - 1), gap.to()));
+        return Stream.concat(gaps, BlockRecord.belowRepeats(pages).stream())
+                .filter(heights -> heights.from() >= range.from())
+                .sorted(Comparator.comparingLong(HeightRange::from))
+                .toList();
     }
 
     /** One reply with the newest pages in these closed gaps. Waits for it, and is empty if there is none. */

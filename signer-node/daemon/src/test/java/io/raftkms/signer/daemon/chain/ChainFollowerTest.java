@@ -278,12 +278,14 @@ class ChainFollowerTest {
 
         assertThat(node.calls.get()).isLessThan(17L * (overloaded ? ReadBudget.IN_OVERLOAD + 1 : ReadBudget.LEAST));
         assertThat(chain.codes()).contains("commit_check_lags");
+        assertThat(chain.lags()).isTrue();
         assertThat(chain.state().pausedForSecondSigner()).isTrue();
 
         chain.votesWait = false;
         chain.overloaded = false;
         pass(overloaded ? 5 : 3);
         assertThat(chain.codes()).doesNotContain("commit_check_lags");
+        assertThat(chain.lags()).isFalse();
         assertThat(chain.blocks().get(0).height()).isEqualTo(height - 1);
     }
 

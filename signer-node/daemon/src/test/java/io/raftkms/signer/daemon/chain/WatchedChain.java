@@ -187,6 +187,14 @@ final class WatchedChain implements AutoCloseable {
         return watch.blocks();
     }
 
+    boolean lags() {
+        return watch.lags(CHAIN);
+    }
+
+    List<ReadBlock> takeBlocks() {
+        return watch.takeBlocks(CHAIN);
+    }
+
     List<String> warnings() {
         return watch.warnings().stream().map(Problem::line).toList();
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.missed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockPage;
@@ -11,6 +12,7 @@ import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +24,12 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredRecordTest {
     private static final String CHAIN = "../odd chain";
@@ -102,12 +107,50 @@ class StoredRecordTest {
                 .containsExactly(tuple(1L, ".X"), tuple(3L, "."));
     }
 
+    /** The chain went back from height 6 to 2, and this member lacks the first of the new pages. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aMemberThatMissedARollbackGetsTheNewBlocksFromAnother(int lacking) {
+        List<BlockPage> pages = List.of(
+                page(1, "......", 6), page(3, "XX", 20), page(5, "XX", 30), page(7, "..", 40), page(9, ".", 50));
+        files(0).append(pages.get(0));
+        pages.stream().skip(1 + lacking).forEach(files(0)::append);
+        FakeMember fake = new FakeMember();
+        ClusterMember member = (ClusterMember) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterMember.class},
+                (proxy, method, arguments) -> method.getName().equals("callStatus")
+                        ? CompletableFuture.completedFuture(answer(pages, (byte[]) arguments[1]))
+                        : method.invoke(fake, arguments));
+
+        BlockRecord record = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run, () -> 0)
+                .collect(CHAIN, HeightRange.ALL)
+                .record();
+
+        assertThat(record.pages()).extracting(BlockPage::marks).containsExactly("..", "XX", "XX", "..", ".");
+    }
+
+    @Test
+    void theRecordOverrulesTheVotesThatAnEarlierLeaderSawBeforeARollback() {
+        BlockStrip strip = new BlockRecord(List.of(page(1, ".XX", 3))).complete(new BlockStrip(CHAIN, 4, "P...", 7));
+
+        assertThat(strip.marks()).isEqualTo("PXX.");
+    }
+
     @Test
     void theStripOfANewLeaderHasTheEarlierBlocksAndTheirCauses() {
         BlockStrip strip = new BlockRecord(List.of(page(1, "PXn", 3))).complete(new BlockStrip(CHAIN, 5, "????.", 7));
 
         assertThat(AdminJson.read(AdminJson.bytes(strip), BlockStrip.class))
                 .isEqualTo(new BlockStrip(CHAIN, 5, "PXn?.", 7, Map.of(2L, "node")));
+    }
+
+    private static byte[] answer(List<BlockPage> pages, byte[] request) {
+        String json = new String(request, StandardCharsets.UTF_8).split(" ", 2)[1];
+        List<HeightRange> asked = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), PeerCalls.AskedPages.class)
+                .heights();
+        return AdminJson.bytes(new PeerCalls.Pages(
+                pages.stream().filter(page -> page.touches(asked)).toList()));
     }
 
     private PageFiles files(int day) {

@@ -1,0 +1,155 @@
+package io.raftkms.signer.daemon.missed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.Stretch;
+import io.raftkms.signer.daemon.chain.ReadBlock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The record of a chain that has the validator's vote in blocks 1 to 160, and makes a block each second. */
+class RollbackTest implements ChainRecorder.Surroundings {
+    private static final long TOP = 160;
+    private static final long END = 260;
+
+    private final TreeMap<Long, ReadBlock> chain = new TreeMap<>();
+    private final List<BlockPage> stored = new ArrayList<>();
+    private long nowMs = 1_000_000;
+    private ChainRecorder recorder = newRecorder();
+    private int reads;
+    private int failingReads;
+    private long earliest = 1;
+
+    @BeforeEach
+    void voteUpToTheTop() throws InterruptedException {
+        grow(TOP, BlockMark.SIGNED, true);
+        idle();
+    }
+
+    /** The commit watch begins again at the second height. */
+    @ParameterizedTest
+    @CsvSource({
+        "100, 101, false", "100, 130, false", "100, 161, false", "100, 190, false", "159, 160, false",
+        "100, 101, true", "100, 160, true", "100, 161, true", "100, 190, true", "0, 50, true"
+    })
+    void theRecordHasEveryNewBlockAndTheWeekHasBothChains(long restored, long firstRead, boolean newLeader)
+            throws InterruptedException {
+        chain.tailMap(restored, false).clear();
+        recorder = newLeader ? newRecorder() : recorder;
+        grow(Math.min(TOP, firstRead - 1), BlockMark.MISSED, false);
+        grow(firstRead - 1, BlockMark.SIGNED, false);
+        failingReads = 2;
+        grow(TOP, BlockMark.MISSED, true);
+        grow(END, BlockMark.SIGNED, true);
+        idle();
+
+        assertThat(latest().gaps(new HeightRange(1, END))).isEmpty();
+        assertThat(latest().count(BlockMark.MISSED::equals)).isEqualTo(TOP - restored);
+        assertThat(week().stream().mapToLong(Stretch::missed).sum()).isEqualTo(TOP - restored);
+        assertThat(week().stream().mapToLong(Stretch::voted).sum()).isEqualTo(END);
+    }
+
+    @Test
+    void aPrunedBlockDoesNotStopTheSearch() throws InterruptedException {
+        chain.tailMap(100L, false).clear();
+        earliest = 120;
+        grow(140, BlockMark.MISSED, false);
+        grow(TOP, BlockMark.MISSED, true);
+        idle();
+
+        assertThat(latest().count(BlockMark.MISSED::equals)).isEqualTo(TOP - earliest + 1);
+    }
+
+    /** As after a halt, or after a mistyped raise was undone. */
+    @Test
+    void aPauseAndBlocksThatAreReadAgainChangeNothing() throws InterruptedException {
+        recorder.advance(List.copyOf(chain.tailMap(TOP - 5).values()), false);
+        grow(END, BlockMark.SIGNED, true);
+        idle();
+
+        assertThat(reads).isLessThanOrEqualTo(1);
+        assertThat(stored.stream().mapToInt(page -> page.marks().length()).sum())
+                .isEqualTo(END);
+        assertThat(week().stream().mapToLong(Stretch::voted).sum()).isEqualTo(END);
+    }
+
+    private void grow(long to, BlockMark mark, boolean watched) throws InterruptedException {
+        for (long height = chain.size() + 1; height <= to; height++) {
+            nowMs += 1000;
+            Optional<KeyId> absent = Optional.of(MissWorld.KEY).filter(key -> !mark.hasVote());
+            chain.put(height, new ReadBlock(height, 0, BlockId.NIL, mark, absent, nowMs, 4, 0, "P"));
+            recorder.advance(watched ? List.of(chain.get(height)) : List.of(), false);
+        }
+    }
+
+    /** Until everything is judged and stored. */
+    private void idle() throws InterruptedException {
+        for (int turn = 0; turn < 3; turn++) {
+            nowMs += ChainRecorder.SETTLE_MS;
+            recorder.advance(List.of(), false);
+        }
+    }
+
+    private List<Stretch> week() {
+        ChainWeek week = new ChainWeek(List.of());
+        week.add(stored);
+        return week.stretches();
+    }
+
+    private ChainRecorder newRecorder() {
+        return new ChainRecorder(MissWorld.CHAIN, this, () -> nowMs);
+    }
+
+    @Override
+    public boolean mayAsk() {
+        return true;
+    }
+
+    @Override
+    public boolean mayRead() {
+        return true;
+    }
+
+    @Override
+    public BlockRecord latest() {
+        return new BlockRecord(stored);
+    }
+
+    @Override
+    public ReadBlock read(long height) throws IOException {
+        reads++;
+        if (height < earliest || failingReads-- > 0) {
+            throw new IOException("no block");
+        }
+        return chain.get(height);
+    }
+
+    @Override
+    public OptionalLong earliestAbove(long height) {
+        return height < earliest ? OptionalLong.of(earliest) : OptionalLong.empty();
+    }
+
+    @Override
+    public List<Observations> observe(long fromHeight) {
+        return List.of(Observations.NONE);
+    }
+
+    @Override
+    public void store(BlockPage page) {
+        stored.add(page);
+    }
+}
