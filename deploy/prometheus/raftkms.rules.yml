@@ -162,6 +162,15 @@ groups:
         annotations:
           summary: "{{ $labels.chain }}: the cluster cannot read the chain's RPC, so missed blocks and a second signer can go unnoticed. Run `sudo raftkms status` to see the error, and how to fix RPC."
 
+      # The status calls this commit_check_lags. Only the leader reports it, and the range bridges a change of the leader.
+      - alert: RaftkmsCommitCheckLags
+        expr: max by (job, chain) (max_over_time(raftkms_commit_check_lags[2m])) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: the leader checks blocks late, so a second signer may be noticed late, or not at all. Give the members and the relay more processor time. Run `sudo raftkms status` to see whether votes are late too."
+
       # A node that is catching up requests old positions and is refused, but only briefly.
       - alert: RaftkmsVotesRefused
         expr: >-

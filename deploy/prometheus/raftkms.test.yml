@@ -312,6 +312,26 @@ tests:
             exp_annotations:
               summary: "one: a standby node is down or behind, so it cannot take over. Run `sudo raftkms status` to see the host and the fix."
 
+  - name: "RaftkmsCommitCheckLags: one chain lags under two leaders in turn, another catches up"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_commit_check_lags{job="raftkms",instance="a:26680",chain="one"}'
+        values: '1+0x8 0+0x31'
+      - series: 'raftkms_commit_check_lags{job="raftkms",instance="b:26680",chain="one"}'
+        values: '0+0x13 1+0x26'
+      - series: 'raftkms_commit_check_lags{job="raftkms",instance="a:26680",chain="two"}'
+        values: '1+0x8 0+0x31'
+    alert_rule_test:
+      - alertname: RaftkmsCommitCheckLags
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: the leader checks blocks late, so a second signer may be noticed late, or not at all. Give the members and the relay more processor time. Run `sudo raftkms status` to see whether votes are late too."
+
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
     input_series:

@@ -18,6 +18,7 @@ import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.audit.AuditLog;
+import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.metrics.GaugeReadings;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -185,6 +186,13 @@ final class MemberGauges {
             Assessment cluster = status.get().assessment();
             cluster.expected().forEach(chain -> readings.add(value.applyAsLong(cluster, chain), chain.chainId()));
         }));
+    }
+
+    /** From the member's own watch, because an overloaded leader may not answer the other members' status calls. */
+    void ofCommitCheck(CommitWatch commits) {
+        metrics.gauges(
+                MetricFamily.COMMIT_CHECK_LAGS,
+                readings -> commits.watched().forEach(chain -> readings.add(commits.lags(chain) ? 1 : 0, chain)));
     }
 
     /** How many members may fail, as the leader's status says it. */

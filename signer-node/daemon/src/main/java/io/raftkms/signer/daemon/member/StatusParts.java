@@ -73,6 +73,7 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
         Supplier<ClusterReport> report = startup.metrics().oncePerScrape(view::recent);
         gauges.ofStatus(report);
         gauges.ofTolerance(report);
+        gauges.ofCommitCheck(parts.chains().commits());
         gauges.ofShares(cluster.member(), cluster.shares().status()::facts);
         gauges.ofDisk(health.disk()::space);
         gauges.ofRaftSpace(() -> RaftSpace.of(cluster.data()), cluster.checks());

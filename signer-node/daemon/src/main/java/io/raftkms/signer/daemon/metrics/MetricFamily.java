@@ -21,6 +21,12 @@ public enum MetricFamily {
             "1 if the leader cannot read the chain's commits through RPC, even if your own node stands in. The value"
                     + " is 0 if RPC works or is turned off, and while the node is catching up or waits for genesis",
             "chain"),
+    COMMIT_CHECK_LAGS(
+            MetricType.GAUGE,
+            "raftkms_commit_check_lags",
+            "1 if this member leads and checks the chain's commits late, because signing goes first. A second signer"
+                    + " may then be noticed late, or not at all",
+            "chain"),
     CHAIN_WAITING(
             MetricType.GAUGE,
             "raftkms_chain_waiting",
