@@ -106,6 +106,8 @@ run() {
     case $code in
       1[0-9]) await_fix ;;
       2[0-9]) echo "$code" >"$refused" ;;
+      # The disk is full, and the next start waits for space. Kubernetes would delay a restart by up to five minutes.
+      33) trap 'exit 0' TERM && sleep 5 ;;
       *) exit "$code" ;;
     esac
   done
@@ -153,8 +155,10 @@ supervise() {
 # An error in raftkms.toml (exit code 10) does not fail this probe, because a restart would stop a member that is signing.
 alive() {
   if [ -e "$refused" ] || [ -e "$awaits_fix" ]; then return; fi
-  if is_older_image; then cluster status >/dev/null || [ "$?" -eq 10 ]; else ask /api/status; fi
+  if is_older_image; then cluster status >/dev/null || [ "$?" -eq 10 ]; else ask /api/status || awaits_space; fi
 }
+
+awaits_space() { ask /readyz 2>&1 | grep -q RK-3602; }
 
 # Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
 # match, and it has caught up since it started. The state of a single chain does not count.

@@ -380,8 +380,8 @@ public enum Fault implements FaultKind {
         private static final List<String> EXEMPT =
                 List.of("audit", "in_use.lock", "raft-meta.tmp", "raft-meta.conf.tmp");
         /**
-         * Prefix of files that a member writes to learn whether there is space. If there is none for the write, the member
-         * may live on, but not after a failed fsync.
+         * Prefix of files that a member writes to learn whether there is space. If there is none, the member may live
+         * on.
          */
         private static final String PROBE = ".probe-";
 
@@ -440,7 +440,7 @@ public enum Fault implements FaultKind {
 
         private boolean endsAMember(String file) {
             return EXEMPT.stream().noneMatch(file::startsWith)
-                    && !(error == DiskError.ENOSPC && call == Call.WRITE && file.startsWith(PROBE));
+                    && !(error == DiskError.ENOSPC && file.startsWith(PROBE));
         }
     }
 

@@ -121,7 +121,7 @@ class MachineFaultsTest {
         assertThatThrownBy(nemesis::heal).hasMessageContaining("a lives on");
     }
 
-    /** A member tries whether there is space, and gives up leadership if there is none. A failed fsync ends it. */
+    /** A member tries whether there is space, and gives up leadership if there is none. Any other failure ends it. */
     @Test
     void aMemberMayLiveOnThatFoundNoRoomForAWrite() throws Exception {
         var livesOn = new TreeSet<String>();
@@ -143,7 +143,7 @@ class MachineFaultsTest {
             }
         }
 
-        assertThat(livesOn).containsExactly("ENOSPC of write a");
+        assertThat(livesOn).containsExactly("ENOSPC of fsync a", "ENOSPC of write a");
     }
 
     @Test

@@ -47,8 +47,6 @@ class DiskFaultsLifecycle {
     private static final Duration SLOW = Duration.ofMillis(400);
     private static final Duration END = Duration.ofSeconds(20);
     private static final int MEMORY_EXIT = 3;
-    /** What the JDK says when the fsync of a stream fails. */
-    private static final String NO_REASON = "sync failed";
 
     private static final String ROOM = " MB are free for the data directory again";
 
@@ -62,9 +60,9 @@ class DiskFaultsLifecycle {
     /** A fault, and what the member reports about it. */
     enum Fault {
         WRITE_EIO("RK-2301", 23, "Input/output error"),
-        FSYNC_EIO("RK-2301", 23, "Input/output error", NO_REASON),
-        WRITE_ENOSPC("RK-2301", 23, "No space left on device"),
-        FSYNC_ENOSPC("RK-2301", 23, "No space left on device", NO_REASON),
+        FSYNC_EIO("RK-2301", 23, "Input/output error"),
+        WRITE_ENOSPC("RK-3602", 33, "No space left on device"),
+        FSYNC_ENOSPC("RK-3602", 33, "No space left on device"),
         WRITE_EROFS("RK-2301", 23, "Read-only file system"),
         DATA_DIRECTORY_GONE("RK-2903", 23, "does not exist"),
         NO_DESCRIPTORS("RK-3601", 30, "Too many open files");
@@ -181,7 +179,8 @@ class DiskFaultsLifecycle {
 
         leader.process().kill9();
 
-        assertThat(voter.process().awaitExit(END)).isEqualTo(Fault.WRITE_EIO.exit);
+        assertThat(voter.process().awaitExit(END))
+                .isEqualTo((error == DiskError.ENOSPC ? Fault.WRITE_ENOSPC : Fault.WRITE_EIO).exit);
         assertThat(disk.diskFailures()).containsExactly(failed);
         disk.diskWorks();
         long logged = Files.size(voter.log());

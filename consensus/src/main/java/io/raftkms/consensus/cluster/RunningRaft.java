@@ -113,7 +113,7 @@ final class RunningRaft {
         removal = new RemovalWatch(member);
         stall = new StalledLeader(this::progress, member.leadershipWatch::checkSoon, System::nanoTime);
         threads = new MemberThreads(settings.self(), member.failStop);
-        votes = member.store.voteDirectory(member.failStop, threads::otherElectionWrites);
+        votes = member.store.voteDirectory(this::haltForVoteFile, threads::otherElectionWrites);
         patience = new VoteGracePeriod(budget.voteGrace(), System::nanoTime);
         GroupRecord groupRecord =
                 new GroupRecord(member.store.groupFile(), member.store.installation(), member.groups, member.failStop);
@@ -277,6 +277,10 @@ final class RunningRaft {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(before);
+    }
+
+    private void haltForVoteFile(MessageCode fault, String detail, Throwable cause) {
+        stateMachine.haltForVoteFile(fault, detail, cause);
     }
 
     private static MemberFaultException startFailure(PortBinding port, Exception failure) {

@@ -32,7 +32,8 @@ public enum ExitCode {
     DEGRADED(26, "`status` found something that needs attention, but no outage"),
     FAIL_STOP(30, "the member exited after an internal failure"),
     OUT_OF_MEMORY(31, "the member ran out of memory"),
-    NO_LEADER(32, "no leader or majority was available in time");
+    NO_LEADER(32, "no leader or majority was available in time"),
+    DISK_FULL(33, "the member's disk is full");
 
     private final int code;
     private final String meaning;

@@ -1343,8 +1343,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.DISK,
             "Disk write failed",
             "A write or fsync failed, so the state of the data on disk is unknown.",
-            "Check the disk and its free space before you start the member again. After an I/O error"
-                    + " (EIO), replace the disk and the member."),
+            "Check the disk before you start the member again. After an I/O error (EIO), replace the disk and the"
+                    + " member."),
     DISK_SPACE_LOW(
             2901,
             ExitCode.DISK,
@@ -1358,7 +1358,8 @@ public enum MessageCode implements ProblemCode {
             "Disk almost full",
             "The data directory has less free space than floor_free_mb in [disk], or has run out"
                     + " of inodes. The member hands over leadership. It tries to lead again only if the"
-                    + " cluster has no leader. The member exits if a write fails.",
+                    + " cluster has no leader. If the disk fills up completely, the member stops until there is"
+                    + " space again (RK-3602).",
             "Free up space or inodes on the file system of data/, but do not delete anything in data/."
                     + " The member then recovers automatically."),
     DATA_DIRECTORY_GONE(
@@ -1468,6 +1469,14 @@ public enum MessageCode implements ProblemCode {
                     + " could not be opened. Nothing was written.",
             "Raise the limit of open files (LimitNOFILE). Network connections count toward the limit, so run `ss"
                     + " -tnp` to see who is connected. The service manager restarts the member automatically."),
+    DISK_FULL(
+            3602,
+            ExitCode.DISK_FULL,
+            "Disk full",
+            "The file system of the data directory has run out of space or inodes, or a quota is used up. A member"
+                    + " exits if a write fails for this reason. At its next start, it waits until there is space.",
+            "Free up space or inodes on the file system of data/, but do not delete anything in data/. The service"
+                    + " manager restarts a member that has exited, and a waiting member continues by itself."),
     THREAD_DIED(
             3005,
             ExitCode.FAIL_STOP,

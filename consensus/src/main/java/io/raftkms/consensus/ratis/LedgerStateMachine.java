@@ -95,6 +95,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
     private volatile CompletableFuture<Void> installationCheck = CompletableFuture.completedFuture(null);
 
     /** Written only by Ratis's applying thread. */
+    private volatile FailStop voteFailStop;
+
     private volatile LedgerState state = LedgerState.EMPTY;
 
     /** Mirrors {@link #state}, for readers that also need its log index. */
@@ -125,6 +127,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             Consumer<String> closed) {
         this.guard = guard;
         this.failStop = failStop;
+        this.voteFailStop = failStop;
         this.groups = groups;
         this.leaders = leaders;
         this.leadershipMoved = leadershipMoved;
@@ -160,14 +163,20 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return super.startTransaction(entry, role);
     }
 
+    /** The fail-stop for readers of the Raft vote file; see {@link SerialVoteFile#haltAfterWrite}. */
+    public void haltForVoteFile(MessageCode fault, String detail, Throwable cause) {
+        voteFailStop.halt(fault, detail, cause);
+    }
+
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
         groups.requireLoaded(division().getRaftConf().getLogEntryIndex());
-        SerialVoteFile.install(
+        SerialVoteFile votes = SerialVoteFile.install(
                 raftStorage,
                 failStop,
                 term -> guard.requireLoaded(term, division().getRaftLog().getNextIndex() - 1));
+        voteFailStop = votes::haltAfterWrite;
         guard.logDirectory().keepFirstVote();
         RaftTimers.attachToNextLog(logTasks);
         groups.beforeInstallation(this::awaitIdle);

@@ -43,12 +43,13 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
      * @param loaded gets the term after Ratis has opened its log, and before it takes a role; may fail the start
      */
     @SuppressWarnings("unchecked") // Ratis uses the content of the reference only through this interface.
-    static void install(RaftStorage storage, FailStop failStop, CheckedConsumer<Long, IOException> loaded)
+    static SerialVoteFile install(RaftStorage storage, FailStop failStop, CheckedConsumer<Long, IOException> loaded)
             throws IOException {
         Path path = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
         try {
-            ((AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref"))
-                    .updateAndGet(file -> new SerialVoteFile(file, path, failStop, loaded));
+            return (SerialVoteFile)
+                    ((AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref"))
+                            .updateAndGet(file -> new SerialVoteFile(file, path, failStop, loaded));
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot guard the Raft vote file in this version of Ratis", e);
         }
@@ -69,8 +70,9 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
     }
 
     /**
-     * Skips the vote of a term that ended while its writer waited. Such a vote is never sent. A shortage terminates the
-     * process here: Ratis would hide the cause, and the missing vote would then look like a failed disk.
+     * Skips the vote of a term that ended while its writer waited. Such a vote is never sent. A shortage or a full
+     * disk terminates the process here: Ratis would hide the cause, and the missing vote would then look like a
+     * failed disk.
      */
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
@@ -84,11 +86,20 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
             failStop.halt(MessageCode.OUT_OF_MEMORY, "Cannot write " + path + ": " + e.getMessage(), e);
             throw e;
         } catch (IOException e) {
-            if (DiskFault.kind(e) == MessageCode.FILE_LIMIT) {
-                failStop.halt(MessageCode.FILE_LIMIT, "Cannot write " + path + ": " + DiskFault.rootReason(e), e);
+            MessageCode fault = DiskFault.kind(e);
+            if (fault != MessageCode.DISK_WRITE_FAILED) {
+                failStop.halt(fault, "Cannot write " + path + ": " + DiskFault.rootReason(e), e);
             }
             throw e;
         }
+    }
+
+    /**
+     * Reports a fault of a thread that has read the file, but only after the current write. A failed write leaves an
+     * empty file, and only the writer knows whether the cause allows a restart.
+     */
+    synchronized void haltAfterWrite(MessageCode fault, String detail, Throwable cause) {
+        failStop.halt(fault, detail, cause);
     }
 
     /**

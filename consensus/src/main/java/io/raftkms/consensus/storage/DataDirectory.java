@@ -125,6 +125,7 @@ public record DataDirectory(Path root) {
      * Locks the directory for this process, until the lock is closed or the process exits.
      *
      * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_IN_USE} if another process has locked it,
+     *     {@link MessageCode#DISK_FULL} if there is no space to create the lock file,
      *     {@link MessageCode#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
      */
     public DataLock lock() throws MemberFaultException {
@@ -140,6 +141,9 @@ public record DataDirectory(Path root) {
         try {
             return DataLock.take(this);
         } catch (IOException e) {
+            if (DiskFault.kind(e) == MessageCode.DISK_FULL) {
+                throw DiskFault.writing(lockFile(), e);
+            }
             throw new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Repair.ACCESS,
@@ -176,8 +180,16 @@ public record DataDirectory(Path root) {
                 throw locked(directory, holder, null);
             }
             byte[] pid = ("process " + ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
-            channel.truncate(0);
-            channel.write(ByteBuffer.wrap(pid), 0);
+            try {
+                channel.truncate(0);
+                channel.write(ByteBuffer.wrap(pid), 0);
+            } catch (IOException e) {
+                // The text only names the holder in a message, and a member keeps the lock while it waits for space.
+                if (DiskFault.kind(e) != MessageCode.DISK_FULL) {
+                    channel.close();
+                    throw e;
+                }
+            }
             return new DataLock(channel);
         }
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.SplittableRandom;
 
 /**
  * Measures the free space of a data directory and tests whether files can be created. Java does not report the number
@@ -19,15 +19,14 @@ public final class DataSpace {
     /** More files than a new log segment, a snapshot and a Raft vote need together. */
     static final int FILES = 8;
 
-    private static final byte[] CONTENT = new byte[512];
+    private static final int SECTOR_BYTES = 512;
+    private static final int CHUNK_BYTES = 64 * 1024;
     private static final String PREFIX = ".probe-";
 
-    /**
-     * The system's messages for ENOSPC and EDQUOT. If messages are in another language, the amount of free space is
-     * used instead.
-     */
-    private static final List<String> NO_SPACE = List.of("no space left", "quota exceeded");
+    /** A start copies the open log segment of about 1 MiB, and Raft then allocates another segment. */
+    private static final long START_BYTES = 4L << 20;
 
+    /** If the system's messages are in another language, a failure with fewer free bytes counts as a full disk. */
     private static final long NOTHING = 64 * 1024;
 
     private final DataDirectory directory;
@@ -38,9 +37,26 @@ public final class DataSpace {
 
     public FreeSpace read() throws MemberFaultException {
         requireDirectory(null);
+        return new FreeSpace(usableBytes(), probe(SECTOR_BYTES));
+    }
+
+    /** The space that a start needs, which also copies the newest snapshot. */
+    public long bytesToStart() {
+        return START_BYTES + RaftSpace.of(directory).snapshotBytes();
+    }
+
+    /**
+     * Whether {@link #bytesToStart} can be written. This really writes them, because the free space does not show a
+     * quota. The caller must have locked the directory.
+     */
+    public boolean hasRoomToStart() throws MemberFaultException {
+        // The start checks explain a directory that this user may not write to.
+        return !Files.isWritable(directory.root()) || probe(bytesToStart());
+    }
+
+    private long usableBytes() {
         // Do not use FileStore: it searches the list of mounts, which may not contain this one in a chroot.
-        long bytes = directory.root().toFile().getUsableSpace();
-        return new FreeSpace(bytes, probe(bytes));
+        return directory.root().toFile().getUsableSpace();
     }
 
     /**
@@ -56,14 +72,15 @@ public final class DataSpace {
         }
     }
 
-    /** True if the files could be created. */
-    private boolean probe(long bytes) throws MemberFaultException {
+    /** True if the files could be created, the first of them with this size. */
+    private boolean probe(long size) throws MemberFaultException {
+        long bytes = usableBytes();
         List<Path> made = new ArrayList<>();
         try {
             for (int i = 0; i < FILES; i++) {
                 Path file = directory.root().resolve(PREFIX + i);
                 made.add(file);
-                write(file, i == 0);
+                write(file, i == 0 ? size : 0);
             }
             return true;
         } catch (IOException e) {
@@ -77,18 +94,24 @@ public final class DataSpace {
         }
     }
 
-    private static void write(Path file, boolean forced) throws IOException {
+    private static void write(Path file, long size) throws IOException {
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
-            if (forced) {
-                out.write(CONTENT);
-                out.getFD().sync();
+            if (size > 0) {
+                // A file system that compresses would need no space for zeros.
+                byte[] chunk = new byte[(int) Math.min(size, CHUNK_BYTES)];
+                new SplittableRandom(size).nextBytes(chunk);
+                try (FileSync sync = new FileSync(file)) {
+                    for (long written = 0; written < size; written += chunk.length) {
+                        out.write(chunk);
+                    }
+                    sync.force();
+                }
             }
         }
     }
 
     private static boolean lacksSpace(IOException failure, long bytes) {
-        String text = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        return bytes < NOTHING || NO_SPACE.stream().anyMatch(text::contains);
+        return bytes < NOTHING || DiskFault.kind(failure) == MessageCode.DISK_FULL;
     }
 
     private static void remove(List<Path> made) throws MemberFaultException {

@@ -10,6 +10,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -20,6 +21,12 @@ public final class DiskFault {
     /** The message for EMFILE and ENFILE. Java keeps only the text of a system error, not its number. */
     private static final String NO_DESCRIPTOR = "too many open files";
 
+    /** The messages for ENOSPC and EDQUOT. */
+    private static final List<String> NO_SPACE = List.of("no space left", "quota exceeded");
+
+    /** Causes can form a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private DiskFault() {}
 
     /**
@@ -27,9 +34,14 @@ public final class DiskFault {
      * failed write, after which the process is not restarted automatically.
      */
     public static MessageCode kind(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains(NO_DESCRIPTOR)) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+            if (text.contains(NO_DESCRIPTOR)) {
                 return MessageCode.FILE_LIMIT;
+            }
+            if (cause instanceof IOException && NO_SPACE.stream().anyMatch(text::contains)) {
+                return MessageCode.DISK_FULL;
             }
         }
         return MessageCode.DISK_WRITE_FAILED;
@@ -95,6 +107,9 @@ public final class DiskFault {
         if (kind(cause) == MessageCode.FILE_LIMIT) {
             return "Cannot open " + file + ": " + reason(cause) + ". " + Repair.DESCRIPTORS;
         }
+        if (kind(cause) == MessageCode.DISK_FULL) {
+            return "Cannot write or fsync " + file + ": " + reason(cause);
+        }
         return "Cannot write or fsync " + file + ": " + reason(cause)
                 + ". The member exits because the state of the disk is unknown. " + Repair.DISK;
     }
@@ -126,9 +141,7 @@ public final class DiskFault {
                 "The directory must be owned by the user that runs raftkms. The directory must also be on a local file "
                         + "system that is writable and supports locks.";
 
-        static final String DISK =
-                "If the disk is full, free some space and start the member again. After an input/output"
-                        + " error, replace the disk and the member.";
+        static final String DISK = "After an input/output error, replace the disk and the member.";
 
         /** The process has too many open files; connections count as files too. */
         static final String DESCRIPTORS =

@@ -6,7 +6,6 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -74,9 +73,10 @@ public final class DurableFiles {
     private static void writeNew(Path file, byte[] content) throws IOException {
         if (file.getFileSystem().equals(FileSystems.getDefault())) {
             createPrivate(file);
-            try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            try (FileOutputStream out = new FileOutputStream(file.toFile());
+                    FileSync sync = new FileSync(file)) {
                 out.write(content);
-                out.getFD().sync();
+                sync.force();
             }
         } else {
             try (FileChannel channel =
@@ -98,9 +98,10 @@ public final class DurableFiles {
     static void copy(Path from, Path file) throws IOException {
         Path temporary = temporary(file);
         try (FileInputStream in = new FileInputStream(from.toFile());
-                FileOutputStream out = open(temporary)) {
+                FileOutputStream out = open(temporary);
+                FileSync sync = new FileSync(temporary)) {
             in.transferTo(out);
-            out.getFD().sync();
+            sync.force();
         }
         moveIntoPlace(temporary, file);
     }
@@ -126,8 +127,8 @@ public final class DurableFiles {
     }
 
     public static void force(Path file) throws IOException {
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            open.getFD().sync();
+        try (FileSync sync = new FileSync(file)) {
+            sync.force();
         }
     }
 

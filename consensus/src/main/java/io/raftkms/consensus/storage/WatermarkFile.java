@@ -34,6 +34,7 @@ final class WatermarkFile implements AutoCloseable {
     private final Object exchange = new Object();
 
     private RandomAccessFile file;
+    private FileSync sync;
     private volatile boolean unforced;
 
     /** Writes a new file with these states durably, and opens it. */
@@ -69,7 +70,7 @@ final class WatermarkFile implements AutoCloseable {
         synchronized (exchange) {
             if (unforced) {
                 unforced = false;
-                file.getFD().sync();
+                sync.force();
             }
         }
     }
@@ -82,9 +83,10 @@ final class WatermarkFile implements AutoCloseable {
             records.clear();
             newest.keySet().forEach(key -> records.put(key, records.size()));
             if (file != null) {
-                file.close();
+                close();
             }
             file = new RandomAccessFile(path.toFile(), "rw");
+            sync = new FileSync(path);
             unforced = false;
         }
     }
@@ -92,7 +94,11 @@ final class WatermarkFile implements AutoCloseable {
     @Override
     public void close() throws IOException {
         synchronized (exchange) {
-            file.close();
+            try {
+                file.close();
+            } finally {
+                sync.close();
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.SweptCluster.Exit;
 import io.raftkms.consensus.cluster.SweptCluster.Run;
 import io.raftkms.consensus.cluster.SweptCluster.State;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +54,10 @@ final class DiskSweep {
     /** How many more commits may be needed to reach a call. */
     private static final int SPARE_COMMITS = 20;
 
+    /** Calls of the timer that runs every second. They have no fixed place in an event, so one event covers them. */
+    private static final List<String> TIMED_CALLS =
+            List.of("fsync watermark", "write .new-run.json", "fsync .new-run.json", "rename run.json");
+
     private static final boolean RESTARTS_ALWAYS = "yes".equals(System.getenv("RAFTKMS_ALL"));
 
     enum Fault {
@@ -60,13 +65,17 @@ final class DiskSweep {
         CRASH,
         /** The call fails once. */
         FAILURE,
-        /** The write fails, and so does every later write for a while. */
+        /** The call fails with ENOSPC, and so does every later write for a while. An exit must allow a restart. */
         FULL_DISK,
         DELAY
     }
 
     /** The n-th call with this description since the event began. */
     private record Point(String call, int number) {
+        boolean needsSpace() {
+            return !call.matches("(unlink|rmdir|truncate) .*");
+        }
+
         @Override
         public String toString() {
             return call + " #" + number;
@@ -144,10 +153,15 @@ final class DiskSweep {
         }
         for (Point point : points) {
             for (Fault fault : List.of(Fault.FAILURE, Fault.FULL_DISK, Fault.DELAY)) {
-                if (event.covers(point.call(), point.number())
-                        && (fault != Fault.FULL_DISK || point.call().startsWith("write"))) {
+                if (event.covers(point.call(), point.number()) && (fault != Fault.FULL_DISK || point.needsSpace())) {
                     trials.put(fault + " " + point, () -> recover(inject(fault, point)));
                 }
+            }
+        }
+        for (String call : TIMED_CALLS) {
+            Point point = new Point(call, 1);
+            if (event == SweptEvent.VOTE) {
+                trials.put(Fault.FULL_DISK + " " + point, () -> recover(inject(Fault.FULL_DISK, point)));
             }
         }
         trials.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
@@ -185,7 +199,7 @@ final class DiskSweep {
     private void record() throws IOException, MemberFaultException {
         try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER);
                 PosixDisk disk = new PosixDisk(run.home(VICTIM))) {
-            Points counter = new Points(run);
+            Points counter = new Points(run, List.of());
             AtomicBoolean over = new AtomicBoolean();
             run.disk = (call, perform) -> {
                 synchronized (run) {
@@ -234,7 +248,7 @@ final class DiskSweep {
     /** Lets the event happen with a fault, and returns what the victim leaves at its exit or after further commits. */
     private State inject(Fault fault, Point point) throws IOException, MemberFaultException {
         try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER)) {
-            Points counter = new Points(run);
+            Points counter = new Points(run, TIMED_CALLS);
             CompletableFuture<Boolean> passed = new CompletableFuture<>();
             AtomicBoolean reached = new AtomicBoolean();
             run.disk = (call, perform) -> {
@@ -251,7 +265,7 @@ final class DiskSweep {
                 boolean full = fault == Fault.FULL_DISK
                         && reached.get()
                         && !passed.isDone()
-                        && call.name().equals("write")
+                        && (hit || call.name().equals("write"))
                         && call.file().startsWith(run.home(VICTIM));
                 perform.accept(full ? ENOSPC : hit && fault == Fault.FAILURE ? EIO : 0);
             };
@@ -259,6 +273,9 @@ final class DiskSweep {
             // Runs differ a little, for example in how many entries share an fsync.
             for (int more = 0; more < SPARE_COMMITS && !reached.get(); more++) {
                 run.commitVotes(1);
+            }
+            if (TIMED_CALLS.contains(point.call())) {
+                run.await(point.call(), reached::get);
             }
             run.await("the end of the fault", () -> !reached.get() || passed.isDone());
             run.commitVotes(1);
@@ -269,6 +286,9 @@ final class DiskSweep {
             if (!exit.member.equals(VICTIM) || fault == Fault.DELAY) {
                 throw exit;
             }
+            assertThat(exit.fault == MessageCode.DISK_FULL)
+                    .as("whether the exit counts as a full disk: %s", exit.getMessage())
+                    .isEqualTo(fault == Fault.FULL_DISK);
             count("exited with " + exit.fault);
             return exit.left;
         }
@@ -294,7 +314,10 @@ final class DiskSweep {
         private final Path home;
         private final Map<String, Integer> seen = new HashMap<>();
 
-        Points(Run run) {
+        private final List<String> timed;
+
+        Points(Run run, List<String> timed) {
+            this.timed = timed;
             home = run.home(VICTIM);
         }
 
@@ -303,7 +326,7 @@ final class DiskSweep {
             String name = call.name() + " " + DiskImage.withoutNumbers(file);
             boolean counts = seen.isEmpty()
                     ? name.equals(event.firstCall)
-                    : file.startsWith("raft") || name.equals("write watermark");
+                    : file.startsWith("raft") || name.equals("write watermark") || timed.contains(name);
             return counts ? Optional.of(new Point(name, seen.merge(name, 1, Integer::sum))) : Optional.empty();
         }
     }

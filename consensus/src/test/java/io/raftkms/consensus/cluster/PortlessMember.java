@@ -98,7 +98,7 @@ public final class PortlessMember implements SweptMember {
         Consumer<String> closed = how -> failStop.halt(MessageCode.RAFT_CLOSED, how, null);
         store = open(settings, timer, failStop);
         store.dropTornTail();
-        votes = store.voteDirectory(failStop, threads::otherElectionWrites);
+        votes = store.voteDirectory(this::haltForVoteFile, threads::otherElectionWrites);
         groups = new GroupRecord(store.groupFile(), store.installation(), new KnownGroups(), failStop);
         LedgerStateMachine.KnownLeader leaders = (leader, term) -> {
             if (leader.equals(self)) {
@@ -140,6 +140,10 @@ public final class PortlessMember implements SweptMember {
         for (Runnable task : List.<Runnable>of(watch, submission::expireOverdue, votes::force)) {
             timer.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
         }
+    }
+
+    private void haltForVoteFile(MessageCode fault, String detail, Throwable cause) {
+        stateMachine.haltForVoteFile(fault, detail, cause);
     }
 
     static MemberStore open(MemberSettings settings, ScheduledExecutorService timer, FailStop failStop)

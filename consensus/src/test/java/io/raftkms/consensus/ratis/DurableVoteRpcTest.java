@@ -99,7 +99,7 @@ class DurableVoteRpcTest {
         assertThat(failStops.get(0).halts())
                 .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED))
                 .allSatisfy(
-                        halt -> assertThat(halt.detail()).contains("raft-meta").contains("disk is full"));
+                        halt -> assertThat(halt.detail()).contains("raft-meta").contains("replace the disk"));
         assertNobodyLeads();
     }
 

@@ -49,6 +49,28 @@ class SerialVoteFileTest {
     }
 
     @Test
+    void aFullDiskIsReportedBeforeTheEmptyFileThatItLeaves() throws Exception {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        SerialVoteFile file = writtenBy(vote -> {
+            begun.complete(true);
+            disk.join();
+            throw new IOException("No space left on device");
+        });
+        write(file, 2);
+        begun.join();
+
+        Thread reader =
+                new Thread(() -> file.haltAfterWrite(MessageCode.DISK_WRITE_FAILED, "empty", new IOException()));
+        reader.start();
+        RaftCluster.patiently().until(() -> reader.getState() != Thread.State.RUNNABLE);
+        disk.complete(true);
+        reader.join();
+
+        assertThat(halts).first().isEqualTo(MessageCode.DISK_FULL);
+    }
+
+    @Test
     void aSecondWriterWaitsForTheFirst() throws Exception {
         List<Long> begun = new CopyOnWriteArrayList<>();
         CompletableFuture<Boolean> disk = new CompletableFuture<>();

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataSpaceTest {
     @TempDir
@@ -66,6 +68,30 @@ class DataSpaceTest {
         assertThat(DiskFault.kind(new FileSystemException("/data", null, "Input/output error")))
                 .isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(DiskFault.kind(new IOException((String) null))).isEqualTo(MessageCode.DISK_WRITE_FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "No space left on device, 33",
+        "Disk quota exceeded, 33",
+        "Input/output error, 23",
+        "Read-only file system, 23",
+        "sync failed, 23"
+    })
+    void onlyAFullDiskAllowsARestart(String error, int exitCode) {
+        Throwable wrapped = new IllegalStateException("log", new FileSystemException("/data", null, error));
+
+        assertThat(DiskFault.kind(wrapped).exitCode().code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void anInterruptDoesNotFailAnFsync() throws Exception {
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(space().read().roomForFiles()).isTrue();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
     }
 
     private DataSpace space() {

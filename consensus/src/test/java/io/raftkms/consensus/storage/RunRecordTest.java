@@ -107,7 +107,7 @@ class RunRecordTest {
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail())
                 .contains(directory.run().toString())
-                .contains("disk is full")
+                .contains("replace the disk")
                 .contains("replace the disk and the member");
     }
 

@@ -284,7 +284,7 @@ class StartChecksTest {
         start().close();
         Files.createDirectories(directory.root().resolve(".new-run.json").resolve("in-the-way"));
 
-        Members.refuses(this::start, MessageCode.DISK_WRITE_FAILED, directory.run(), "disk is full");
+        Members.refuses(this::start, MessageCode.DISK_WRITE_FAILED, directory.run(), "replace the disk");
     }
 
     private void runOnce() throws Exception {

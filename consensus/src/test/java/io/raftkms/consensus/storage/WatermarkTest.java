@@ -433,7 +433,7 @@ class WatermarkTest {
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail())
                 .contains(directory.watermark().toString())
-                .contains("disk is full");
+                .contains("replace the disk");
     }
 
     @Test

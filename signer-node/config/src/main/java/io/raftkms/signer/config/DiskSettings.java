@@ -34,8 +34,8 @@ public record DiskSettings(long warnFree, long floorFree) {
 
     static final Table TABLE = new Table(
             "[disk]",
-            "The member checks the free space for `data/` every 10 seconds. If a write fails, the member exits"
-                    + " immediately.",
+            "The member checks the free space for `data/` every 10 seconds. If the disk is full, the member exits,"
+                    + " and its next start waits for space.",
             List.of(WARN, FLOOR));
 
     static Optional<DiskSettings> read(Section section) {

@@ -51,7 +51,7 @@ public final class ProcessFailStop implements FailStop {
         return failStop;
     }
 
-    /** Runs a member or relay. If a {@link Shortage} makes its start fail, the exit code allows a restart. */
+    /** Runs a member or relay. If a {@link Shortage} or a full disk makes its start fail, the exit code allows a restart. */
     static int restartable(Callable<Integer> process) throws Exception {
         try {
             if (!OwnProgram.isNative()) {
@@ -59,7 +59,8 @@ public final class ProcessFailStop implements FailStop {
             }
             return process.call();
         } catch (Exception | Error failure) {
-            Optional<MessageCode> shortage = Shortage.behind(failure);
+            Optional<MessageCode> shortage = Shortage.behind(failure)
+                    .or(() -> Optional.of(DiskFault.kind(failure)).filter(MessageCode.DISK_FULL::equals));
             if (shortage.isPresent()) {
                 throw new CommandException(
                         shortage.get(), "the start failed: " + DiskFault.rootReason(failure), failure);

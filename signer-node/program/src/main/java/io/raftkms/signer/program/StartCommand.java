@@ -14,6 +14,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.daemon.Systemd;
 import io.raftkms.signer.daemon.member.RunningMember;
+import io.raftkms.signer.daemon.member.SpaceWait;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
@@ -78,6 +79,7 @@ public final class StartCommand extends BaseCommand {
         // Java offers no other way to receive a signal than this class, which every JDK since 9 exports for that
         // purpose.
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
+        SpaceWait.await(configuration);
         RunningMember node = started(configuration, failStop);
         running.set(node);
         return runUntilStopped(node::close);

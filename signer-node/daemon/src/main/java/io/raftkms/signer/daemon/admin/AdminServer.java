@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.admin;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.daemon.status.ClusterView;
@@ -19,10 +20,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * HTTP on loopback. {@link AdminRoutes} lists the routes.
  */
 public final class AdminServer implements AutoCloseable {
+    private static final Set<PosixFilePermission> PRIVATE_DIRECTORY = PosixFilePermissions.fromString("rwx------");
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final long START_SECONDS = 10;
     private static final long CLOSE_SECONDS = 2;
@@ -153,12 +157,19 @@ public final class AdminServer implements AutoCloseable {
             requireFree(socket);
             Files.deleteIfExists(bound);
             Files.deleteIfExists(directory);
-            Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             try {
-                listen(all.get(), SocketAddress.domainSocketAddress(bound.toString()));
-                Files.setPosixFilePermissions(bound, PosixFilePermissions.fromString("rw-------"));
+                Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
+                bind(bound);
                 Files.move(bound, socket, StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                // A directory needs a block, but a socket does not. A member that waits for space must still answer.
+                if (DiskFault.kind(e) != MessageCode.DISK_FULL
+                        || !PRIVATE_DIRECTORY.containsAll(Files.getPosixFilePermissions(socket.getParent()))) {
+                    throw e;
+                }
+                Files.deleteIfExists(directory);
+                Files.deleteIfExists(socket);
+                bind(socket);
             } finally {
                 Files.deleteIfExists(bound);
                 Files.deleteIfExists(directory);
@@ -167,6 +178,12 @@ public final class AdminServer implements AutoCloseable {
         } catch (IOException e) {
             throw new CommandException(MessageCode.SOCKET_IN_USE, socket + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Only the owner may have access to the directory, because the socket gets its mode after it is open. */
+    private void bind(Path socket) throws IOException {
+        listen(all.get(), SocketAddress.domainSocketAddress(socket.toString()));
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
     }
 
     private static void requireFree(Path socket) throws IOException {
