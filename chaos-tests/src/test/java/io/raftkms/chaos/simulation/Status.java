@@ -90,6 +90,7 @@ record Status(World world) {
                 situation,
                 Optional.of(halted ? world.chain.closedHeight() : world.chain.height())
                         .filter(height -> rpc && (halted || height > 0)),
+                Optional.empty(),
                 world.leader.home().recovered()
                         && key.lacksStateFile()
                         && key.seal().isEmpty(),

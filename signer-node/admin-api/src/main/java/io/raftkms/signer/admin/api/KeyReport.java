@@ -25,6 +25,7 @@ import java.util.List;
  *     from the JSON
  * @param recovering true while the key is paused only because its recovery is not finished; else null, and absent from the
  *     JSON
+ * @param reservedHeight the height of the highest reservation that is kept; null, and absent from the JSON, if there is none
  */
 public record KeyReport(
         String chainId,
@@ -41,7 +42,8 @@ public record KeyReport(
         List<Guessed> guesses,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean recovering) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean recovering,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Long reservedHeight) {
     public static final String SEALED = "sealed";
 
     public static KeyReport of(KeyState key) {
@@ -63,7 +65,8 @@ public record KeyReport(
                         : key.guesses().stream().map(Guessed::of).toList(),
                 key.lacksStateFile() ? true : null,
                 key.pausedForSecondSigner() ? true : null,
-                key.pausedForRecovery() ? true : null);
+                key.pausedForRecovery() ? true : null,
+                key.reservations().isEmpty() ? null : key.recent().highest().height());
     }
 
     private static Long pausedFrom(KeyState key) {

@@ -31,16 +31,23 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
 
     /** For a defined chain whose key does not sign here yet. */
     public static Advice ofRpc(String chainId, OtherChain seen, boolean configured) {
-        ChainIdMismatch mismatch = new ChainIdMismatch(chainId, seen.reported(), configured);
+        return new ChainIdMismatch(chainId, seen.reported(), configured).beforeTakeOver(otherRpc(chainId, seen));
+    }
+
+    /** For a defined chain whose key is enrolled. A rename seals the key, so the operator decides. */
+    static Advice ofRpcAfterTakeOver(String chainId, OtherChain seen, boolean configured) {
+        Advice otherRpc = otherRpc(chainId, seen);
+        Advice advice =
+                configured ? otherRpc : new ChainIdMismatch(chainId, seen.reported(), false).eitherCause(otherRpc);
+        return inOneLine(advice.map(Remedy::asOptional));
+    }
+
+    private static Advice otherRpc(String chainId, OtherChain seen) {
         Remedy set = Remedy.run("chain set").with(chainId);
-        return mismatch.beforeTakeOver(
-                seen.relayed()
-                        ? Advice.of(
-                                "give the RPC port of the node of " + chainId + ": ",
-                                set.with("--relay-rpc", Placeholder.PORT))
-                        : Advice.of(
-                                "give the RPC address of a node of " + chainId + ": ",
-                                set.with("--rpc", Placeholder.URL)));
+        return seen.relayed()
+                ? Advice.of(
+                        "give the RPC port of the node of " + chainId + ": ", set.with("--relay-rpc", Placeholder.PORT))
+                : Advice.of("give the RPC address of a node of " + chainId + ": ", set.with("--rpc", Placeholder.URL));
     }
 
     /** @param otherAddress how to read the right node; begins in lower case */

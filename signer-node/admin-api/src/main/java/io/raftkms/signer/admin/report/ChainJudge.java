@@ -31,12 +31,12 @@ import java.util.stream.Stream;
  * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
  * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
  * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
- * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
+ * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
  * <tr><td>blocks are missed because the node waits for its signer<td>{@link MissTroubles}
- * <tr><td>RPC shows that the node is catching up, or stuck<td>{@link NodeTroubles#behind}
+ * <tr><td>RPC shows that the node is syncing, or stuck<td>{@link NodeTroubles#behind}
  * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
  * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
  * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
@@ -262,7 +262,10 @@ final class ChainJudge {
     private Optional<ChainTrouble> withLeader() {
         Optional<ChainTrouble> request = requests.find()
                 .filter(refusal -> chain.haltedAt().isEmpty()
-                        || vote.filter(held -> held.explains(refusal)).isEmpty());
+                        || vote.filter(held -> held.explains(refusal)).isEmpty())
+                // A node that syncs again has asked for old heights, which says nothing about the mark.
+                .filter(refusal -> chain.nodes().syncingAt() == null
+                        || !refusal.reason().equals(Optional.of(ReasonCode.HEIGHT_REGRESSION)));
         return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request));
     }
 
@@ -292,8 +295,10 @@ final class ChainJudge {
     }
 
     private Optional<ChainTrouble> ofNodeAndChain(Optional<ChainTrouble> request) {
-        return markAboveChain(request)
-                .or(() -> outsideTheSet(request))
+        Optional<ChainTrouble> aboveChain = markAboveChain(request);
+        // A validator that was jailed while it waited for the mark does not resume by itself.
+        return outsideTheSet(aboveChain.or(() -> request))
+                .or(() -> aboveChain)
                 .or(() -> request.map(this::withVote))
                 .or(() -> nodes.absent().map(this::withVote))
                 .or(misses::ofSigner)
@@ -332,10 +337,11 @@ final class ChainJudge {
                 .filter(NextStep::isFarAbove)
                 .findFirst()
                 .map(next -> {
-                    String headline = "the mark of chain " + chain.id() + " is far above the chain";
+                    String headline =
+                            "the mark of chain " + chain.id() + " is far above the newest block that RPC shows";
                     Problem why = ChainState.REFUSED.because(
                             headline,
-                            headline + ": the mark is at height "
+                            "the mark of chain " + chain.id() + " is at height "
                                     + next.key().mark().height() + ", but RPC shows block "
                                     + next.newest().orElseThrow(),
                             next.afterRefusal(ReasonCode.HEIGHT_REGRESSION));
@@ -402,7 +408,8 @@ final class ChainJudge {
                                         ? ", and the chain is halted at height "
                                         : ", and RPC shows no block at height ")
                                 + height,
-                        "check the node's peers. If it has peers, look for an invalid signature in the node's log; "
+                        "check whether the node is cut off from the other validators. If it is not, look for an invalid"
+                                + " signature in the node's log; "
                                 + networks.ifFork() + ". Restart the node after the fix")));
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * The nodes that got the validator's vote at a height that the chain has not decided. The cluster signs no other vote at
- * that position. If the chain needs the vote, and those nodes have no peers, no other node can end the halt.
+ * that position. If the chain needs the vote, and those nodes are cut off from the other validators, no other node can end the halt.
  *
  * @param links those of the nodes that have the vote, or may have it
  * @param certain false if no link remembers the signature, so that the other nodes were only ruled out
@@ -99,8 +99,8 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
         Advice keep = Advice.of(nodes() + " must pass the vote on. " + (isConnected() ? "Keep" : "Start")
                 + (several ? " these nodes" : " this node")
                 + (isConnected() ? " running" : "")
-                + ". A node with the vote must get its peers back if it has lost them, and must not be wiped or synced"
-                + " again before another validator has the vote");
+                + ". If a node with the vote is cut off from the other validators, reconnect it. It must not be wiped or"
+                + " synced again before another validator has the vote");
         return isConnected() ? keep : keep.then(Remedy.startNode(chainId));
     }
 

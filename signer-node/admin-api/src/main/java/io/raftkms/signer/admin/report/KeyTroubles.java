@@ -4,7 +4,9 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.List;
 import java.util.Optional;
@@ -108,12 +110,50 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
         String cause = key.secondSigner() != null
                 ? " is paused, because another signer has used it"
                 : key.recovering() != null ? " has not returned since the recovery" : " is paused";
-        return isPausedNow(key)
-                ? Optional.of(ChainTrouble.blocking(
-                        state,
-                        "key of chain " + chain.id() + cause,
-                        requests.nextStep(key).paused()))
-                : Optional.empty();
+        if (!isPausedNow(key)) {
+            return Optional.empty();
+        }
+        Problem paused = state.seen(
+                "key of chain " + chain.id() + cause, requests.nextStep(key).paused());
+        return Optional.of(ChainTrouble.blocking(
+                state,
+                otherChain(state).map(mismatch -> both(mismatch, paused, key)).orElse(paused)));
+    }
+
+    /** Present if a node's request or its RPC names another chain id. The end of a pause does not help then. */
+    private Optional<Problem> otherChain(ChainState state) {
+        return requests.find()
+                .filter(refusal -> refusal.reason().equals(Optional.of(ReasonCode.WRONG_CHAIN)))
+                .map(ChainTrouble::why)
+                .or(() -> chain.observed()
+                        .map(ChainObservation::otherChain)
+                        .map(other -> state.because(
+                                "the node of " + chain.id() + " reports another chain id",
+                                other.seen(chain.id()),
+                                chain.isDefined()
+                                        ? ChainIdMismatch.ofRpcAfterTakeOver(
+                                                chain.id(),
+                                                other,
+                                                ChainIdMismatch.isConfigured(report, other.reported()))
+                                        : Advice.of(
+                                                "correct the chain id or rpc in the configuration of every member"))));
+    }
+
+    /** The mismatch comes first, unless another signer must be stopped. */
+    private static Problem both(Problem mismatch, Problem paused, KeyReport key) {
+        if (key.secondSigner() != null) {
+            return paused.and("; " + mismatch.cause(), paused.advice());
+        }
+        // A rename does not enroll the key under the new id while every height is paused.
+        String when = key.pausedFrom() == null ? ", before any rename: " : " if the id stays: ";
+        return paused.code()
+                .because(
+                        mismatch.headline(),
+                        mismatch.cause() + "; the " + paused.cause(),
+                        Advice.of(
+                                mismatch.advice(),
+                                "; the pause must end too" + when,
+                                paused.advice().map(Remedy::asOptional)));
     }
 
     /** A pause that begins at a later height does not hold anything back yet. */

@@ -3,10 +3,12 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,8 +24,7 @@ import java.util.Optional;
  * <tr><td>paused for a second signer<td>any<td>stop that signer, raise, resume
  * <tr><td>paused by a recovery<td>any<td>recover
  * <tr><td>paused<td>any<td>resume
- * <tr><td>mark far above the chain<td>any<td>pause, lower, resume; all optional
- * <tr><td>mark at or a little above the open height<td>any<td>wait
+ * <tr><td>mark at or above the open height<td>any<td>wait; pause, lower and resume are optional, and come with their risk
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
  * <tr><td>unconfirmed, no state file<td>no RPC<td>confirm with an RPC address
@@ -34,6 +35,7 @@ import java.util.Optional;
  * <p>On a halted chain the last step is to restart the node, which never repeats a refused request by itself.
  *
  * @param newest the height of the chain's newest block; empty without RPC
+ * @param blockInterval the measured time between two blocks; empty if it is unknown, or the chain makes no blocks
  * @param recovered whether the mark comes from a lost cluster, and is still unconfirmed
  * @param shared whether members have shares of the key
  * @param oneOfSeveral whether the chain has other keys, so that commands must name this key
@@ -42,10 +44,11 @@ public record NextStep(
         KeyReport key,
         Situation situation,
         Optional<Long> newest,
+        Optional<Duration> blockInterval,
         boolean recovered,
         boolean shared,
         boolean oneOfSeveral) {
-    /** Up to this many heights, waiting is quicker and safer than lowering the mark. */
+    /** Up to this many heights, waiting is so quick that the advice only links to the steps of a lowering. */
     private static final long FAR_ABOVE_CHAIN = 100;
 
     /** A node that is this far behind normally uses block sync, and asks for nothing. */
@@ -159,17 +162,28 @@ public record NextStep(
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION ->
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
+            // The last heights below the mark still have their reservations, so a new block conflicts with them.
+            case CONFLICT, ROUND_REGRESSION, STEP_REGRESSION ->
+                aboveChain().filter(any -> asksForClosedHeight()).orElseGet(() -> naming(reason.advice(situation)));
             default -> naming(reason.advice(situation));
         };
     }
 
+    private boolean asksForClosedHeight() {
+        return asked().filter(height -> height < firstOpenHeight()).isPresent();
+    }
+
+    private Optional<Long> asked() {
+        return situation.request().asked().map(HeightRoundStep::height);
+    }
+
+    private long firstOpenHeight() {
+        return key.mark().position().nextHeight();
+    }
+
     /** Whether the mark is now below the height that was refused. */
     private boolean wasLowered() {
-        return situation
-                .request()
-                .asked()
-                .filter(asked -> asked.height() >= key.mark().position().nextHeight())
-                .isPresent();
+        return asked().filter(height -> height >= firstOpenHeight()).isPresent();
     }
 
     /** The key has been enrolled, unsealed, lowered or resumed since the refusal. */
@@ -251,35 +265,74 @@ public record NextStep(
                         .then(Remedy.unjail(id()).asOptional());
     }
 
-    /** Present if the chain itself is below the mark, so that it does not help if the node catches up. */
+    /**
+     * Present if the chain seems to be below the mark. A node that lags or syncs again looks like a chain that was rolled
+     * back. Waiting is right in both cases, so it comes first, and only the operator can choose the lowering.
+     */
     private Optional<Advice> aboveChain() {
-        if (isFarAbove()) {
-            return Optional.of(naming(lowering()));
+        return newest.or(() -> asked().filter(any -> isHalted() || isFarAbove()).map(height -> height - 1))
+                .filter(height -> height + 1 < firstOpenHeight())
+                .map(height -> naming(Advice.of(
+                        waiting(height),
+                        ". This counts from block " + height + ", the newest that "
+                                + (newest.isPresent() ? "RPC shows" : "the node has")
+                                + ". If a block explorer shows the chain above the mark, only that node is behind: keep"
+                                + " the mark, and check the node. ",
+                        risk(height),
+                        lowering())));
+    }
+
+    private String waiting(long height) {
+        if (isHalted()) {
+            return "the chain must make " + (key.mark().height() - height) + " more blocks without this validator to"
+                    + " pass the mark, but no new block is seen. If the other validators can go on alone, wait: signing"
+                    + " resumes above the mark. Missed blocks can get the validator jailed";
         }
-        long first = key.mark().position().nextHeight();
-        return newest.filter(height -> height + 1 < first)
-                .map(height -> Advice.of("the mark is above the chain, which must reach height " + first
-                                + " without this validator. If it" + " cannot, see docs/troubleshoot.md#lower-the-mark")
-                        .then(naming(lowering()).remedies()));
+        boolean needsConfirmation = key.withoutStateFile() != null && situation.rpc() != RpcSituation.CONFIRMS;
+        return new WaitForMark(height, key.mark().height(), blockInterval).advice()
+                + (needsConfirmation ? ". Before signing resumes, the mark must also be confirmed through RPC" : "");
+    }
+
+    /** What a lowering to this height may cost. A vote stays valid under its chain id, whatever the chain has discarded. */
+    private String risk(long height) {
+        String slashed = ", and anyone with the old votes can have the validator slashed until the evidence expires";
+        Long reserved = key.reservedHeight();
+        if (reserved != null && reserved > height) {
+            return "If the chain was rolled back, and you cannot wait, you can lower the mark. The key may then sign "
+                    + heights(height + 1, reserved) + " twice" + slashed;
+        }
+        if (reserved != null && isOnlyRaised()) {
+            return "The mark was raised, and this cluster has signed nothing above height " + reserved
+                    + ". If the raise"
+                    + " was mistyped, and no other signer has used the key since, you can lower the mark to the chain's height";
+        }
+        return "If the mark was mistyped, or the chain was rolled back, you can lower the mark. But if any signer has used"
+                + " the key above height " + height + " under this chain id, the key may sign those heights twice"
+                + slashed;
+    }
+
+    /** Whether the mark is a height that an operator gave and the chain never confirmed, and no signature was forgotten. */
+    private boolean isOnlyRaised() {
+        boolean forgot = key.lowering() != null
+                && key.lowering().forgotRecent()
+                && key.lowering().from().height() > key.reservedHeight();
+        return key.mark().position().endsHeight() && key.unconfirmed() != null && !recovered && !forgot;
+    }
+
+    private static String heights(long first, long last) {
+        return first == last ? "height " + first : "heights " + first + " to " + last;
     }
 
     /** Whether the chain or, without RPC, the refused node is so far below the mark that the mark may be wrong. */
     public boolean isFarAbove() {
         long mark = key.mark().height();
         return newest.map(height -> mark - height > FAR_ABOVE_CHAIN)
-                .or(() -> situation.request().asked().map(asked -> mark - asked.height() > FAR_ABOVE_NODE))
+                .or(() -> asked().map(height -> mark - height > FAR_ABOVE_NODE))
                 .orElse(false);
     }
 
-    /** A node that syncs again looks like a chain that was reset, so only the operator can choose these steps. */
     private Advice lowering() {
-        return Advice.of(
-                        "signing resumes at height " + key.mark().position().nextHeight()
-                                + ", far above the node's height."
-                                + " Look up the chain's height in a block explorer. If only the node is behind, or the mark"
-                                + " is a safety margin, wait."
-                                + " If the chain was reset or the mark was mistyped, and the key has signed nothing above that height"
-                                + " on the present chain, run this on the leader (docs/troubleshoot.md#lower-the-mark): ",
+        Advice steps = Advice.of(
                         Remedy.run("pause").chain(id()).onLeader(),
                         " && ",
                         Remedy.run("state lower")
@@ -291,6 +344,10 @@ public record NextStep(
                 .then(shared ? List.of(acceptLowering(id()).onEveryMember()) : List.of())
                 .then(isHalted() ? List.of(restart()) : List.of())
                 .map(Remedy::asOptional);
+        String page = "docs/troubleshoot.md#lower-the-mark";
+        return isFarAbove()
+                ? Advice.of(". To lower the mark, read " + page + ", and run this on the leader: ", steps)
+                : Advice.of(". See " + page).then(steps.remedies());
     }
 
     private Advice recoverHalted() {
@@ -301,7 +358,9 @@ public record NextStep(
     private Advice ifWaiting(String run, Remedy command) {
         return Advice.of(
                         "do the following only if the chain is waiting for this validator at height "
-                                + situation.haltedAt().orElseThrow() + ". " + run + ", and then restart the node: ",
+                                + situation.haltedAt().orElseThrow()
+                                + ", and was not rolled back from a greater height. " + run
+                                + ", and then restart the node: ",
                         command)
                 .then(restart());
     }

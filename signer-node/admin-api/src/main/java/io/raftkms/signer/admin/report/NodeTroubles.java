@@ -68,16 +68,37 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
             return Optional.empty();
         }
         if (seen.syncingAt() != null) {
-            return Optional.of(waiting(ProblemKind.NODE_SYNCING.because(
-                    node + " is catching up",
-                    node + " is catching up at block " + seen.syncingAt() + ", and does not vote until it is in sync",
-                    "wait while that height rises. If it does not, check the node's peers and its log")));
+            return Optional.of(waiting(syncing(node, seen.syncingAt())));
         }
         return Optional.ofNullable(seen.stuckAt())
                 .map(height -> waiting(ProblemKind.NODE_STUCK.because(
                         node + " is stuck",
                         node + " is stuck at block " + height + ", while the chain goes on",
                         Advice.of(UNSTICK).then(Remedy.restartNode(chain.id()).asOptional()))));
+    }
+
+    /** A node that restarts while the whole chain is halted reports {@code catching_up} too, although it lacks no block. */
+    private Problem syncing(String node, long height) {
+        String headline = node + " has not finished syncing";
+        String cause = node + " is in sync mode at block " + height + ", and does not vote in that mode";
+        String check = "check the node's peers and its log";
+        boolean chainIsAhead = chain.observed()
+                .filter(seen -> seen.halted() != null && seen.height() != null && seen.height() > height + 1)
+                .isPresent();
+        if (chainIsAhead) {
+            return ProblemKind.NODE_SYNCING.because(
+                    headline, cause, "wait while that height rises. If it does not, " + check);
+        }
+        return ProblemKind.NODE_SYNCING.because(
+                headline,
+                cause
+                        + chain.haltedAt()
+                                .map(open -> "; RPC shows no block at height " + open)
+                                .orElse(""),
+                "if that height rises, the node is catching up, so wait. If it does not, the whole chain may be halted,"
+                        + " as for an upgrade: compare the height with a block explorer. If the chain is ahead, "
+                        + check
+                        + ". Otherwise keep the node running, and upgrade it if the chain has halted for an upgrade");
     }
 
     /** Present if a new chain's node is connected, and has neither asked for a vote nor opened its RPC port. */

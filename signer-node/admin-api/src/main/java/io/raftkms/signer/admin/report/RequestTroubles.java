@@ -14,6 +14,7 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
 import io.raftkms.signer.signing.reason.Situation.Holder;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -135,6 +136,8 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
                                 .filter(seen -> seen.trouble() == null)
                                 .map(ChainObservation::height)
                                 .filter(height -> height > 0)),
+                Optional.of(Duration.ofMillis(chain.nodes().blockMillis()))
+                        .filter(usual -> !usual.isZero() && chain.haltedAt().isEmpty()),
                 report.isRecovered(chain.id(), key.address()),
                 report.leading()
                         .flatMap(leader -> leader.facts().share(key.publicKey()))

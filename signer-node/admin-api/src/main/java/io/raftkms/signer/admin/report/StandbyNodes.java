@@ -33,6 +33,11 @@ final class StandbyNodes {
 
     static final int LAG = 3;
 
+    /** With a value above 0, CometBFT exits when it leaves block sync if recent commits have the validator's vote. */
+    private static final String DOUBLE_SIGN_CHECK =
+            "If the node exits after each start, set double_sign_check_height = 0"
+                    + " in its config.toml, because that check finds the other node's votes. ";
+
     enum Fault {
         RELAY_DOWN,
         DOWN,
@@ -173,15 +178,15 @@ final class StandbyNodes {
                 ProblemKind.STANDBY_UNFIT.seen(
                         standby + "not connected",
                         Advice.of(
-                                        "start the node, and check that it listens for this signer and uses no other."
-                                                + " To see the link's error, run: ",
+                                        "start the node, and check that it listens for this signer and uses no other. "
+                                                + DOUBLE_SIGN_CHECK + "To see the link's error, run: ",
                                         details(chains))
                                 .then(chains.stream().map(Remedy::startNode).toList()));
             case BEHIND ->
                 ProblemKind.STANDBY_UNFIT.seen(
                         standby + "not keeping up with the chain",
-                        "check catching_up in the node's /status, and the node's peers. To see the height"
-                                + " that each node asks for, run: ",
+                        "check catching_up in the node's /status, and the node's peers. " + DOUBLE_SIGN_CHECK
+                                + "To see the height" + " that each node asks for, run: ",
                         details(chains));
         };
     }

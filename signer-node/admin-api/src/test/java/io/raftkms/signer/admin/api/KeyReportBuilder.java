@@ -80,6 +80,7 @@ public final class KeyReportBuilder {
                 guesses,
                 null,
                 null,
+                null,
                 null);
     }
 }

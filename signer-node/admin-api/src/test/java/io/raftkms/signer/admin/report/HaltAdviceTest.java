@@ -13,9 +13,14 @@ import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.NodeFacts;
+import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +118,84 @@ class HaltAdviceTest {
                     .extracting(step -> String.join(" ", step.command()))
                     .containsExactly("pause", "state lower", "resume");
         }
+    }
+
+    @Test
+    void rolledBackChainIsAwaitedAtItsMeasuredPace() {
+        cluster.keys.set(0, key(new LedgerReport.Mark(69, 0, "precommit"), 3, "enrolled", false, false));
+        cluster.links.add(link(LOCAL, VOTE, 60_000L, ReasonCode.HEIGHT_REGRESSION));
+        observe(false, new NodeFacts(null, null, false, false, false, false, 6000, true), true);
+
+        assertThat(cluster.line().next())
+                .startsWith(new WaitForMark(9, 69, Optional.of(Duration.ofSeconds(6))).advice())
+                .contains("10 to 69", "slashed");
+        assertThat(cluster.steps()).isEmpty();
+    }
+
+    @Test
+    void markFarAboveTheChainDoesNotHideAJailing() {
+        cluster.keys.set(0, key(new LedgerReport.Mark(9000, 0, "precommit"), 3, "enrolled", false, false));
+        observe(false, NodeFacts.UNKNOWN, false);
+
+        assertThat(cluster.line().chainState()).isEqualTo(ChainState.NOT_IN_VALIDATOR_SET);
+        assertThat(cluster.line().cause()).contains("9000");
+        assertThat(cluster.steps()).containsExactly("UNJAIL");
+    }
+
+    @Test
+    void nodeThatSyncsAgainIsNoReasonToLowerTheMark() {
+        cluster.keys.set(0, key(new LedgerReport.Mark(9000, 0, "precommit"), 3, "enrolled", false, false));
+        cluster.links.add(link(LOCAL, VOTE, 60_000L, ReasonCode.HEIGHT_REGRESSION));
+        failRpc(20L, 1000);
+
+        assertThat(cluster.line().code()).isEqualTo("node_syncing");
+        assertThat(cluster.line().remedies()).isEmpty();
+    }
+
+    @Test
+    void syncingNodeMayWaitForAHaltedChainUnlessRpcShowsTheChainAhead() {
+        cluster.links.add(link(LOCAL, VOTE, 60_000L, null));
+
+        failRpc(9L, 1000);
+        assertThat(cluster.line().code()).isEqualTo("node_syncing");
+        assertThat(cluster.line().cause()).doesNotContain("catching up");
+        assertThat(cluster.line().next()).contains("halted");
+
+        observe(false, new NodeFacts(2L, null, false, false, false, false, 1000, true), true);
+        assertThat(cluster.line().code()).isEqualTo("node_syncing");
+        assertThat(cluster.line().next()).doesNotContain("halted");
+    }
+
+    @Test
+    void pauseDoesNotHideThatRpcReportsAnotherChainId() {
+        cluster.keys.set(0, key(new LedgerReport.Mark(9, 0, "precommit"), 3, "paused", false, false));
+        OtherChain other = new OtherChain("chain-2", "127.0.0.1:26657", true);
+        cluster.observed = List.of(new ChainObservation(
+                ReportSketch.CHAIN, 9L, 100L, null, null, false, "other id", List.of(), other, NodeFacts.UNKNOWN));
+
+        assertThat(cluster.line().cause()).startsWith(other.seen(ReportSketch.CHAIN));
+        assertMismatchComesFirst();
+    }
+
+    @Test
+    void pauseDoesNotHideThatTheNodeAsksForAnotherChainId() {
+        cluster.keys.set(0, key(new LedgerReport.Mark(9, 0, "precommit"), 3, "paused", false, false));
+        UnsignedRequests refusal = new UnsignedRequests(
+                ReasonCode.WRONG_CHAIN.word(), "not on chain-2", "vote", true, 1, 1000, null, null, false, "chain-2");
+        cluster.links.add(new LinkFactsBuilder(ReportSketch.CHAIN, LOCAL, "dialing")
+                .reasons(new LinkReasons(null, refusal, null, null, null))
+                .build());
+
+        assertThat(cluster.line().cause()).containsSubsequence("chain-2", "paused");
+        assertMismatchComesFirst();
+    }
+
+    private void assertMismatchComesFirst() {
+        assertThat(cluster.line().chainState()).isEqualTo(ChainState.PAUSED);
+        assertThat(cluster.line().remedies())
+                .extracting(step -> String.join(" ", step.command()))
+                .containsSubsequence("chain rename", "chain set", "resume");
+        assertThat(cluster.steps()).isEmpty();
     }
 
     @Test
@@ -279,6 +362,6 @@ class HaltAdviceTest {
         assertThat(line.chainState()).isEqualTo(state);
         assertThat(List.of(line.cause(), line.next()))
                 .allSatisfy(text -> assertThat(text).contains(holder).doesNotContain(other));
-        assertThat(line.next()).contains("peers back", "not be wiped");
+        assertThat(line.next()).contains("cut off from the other validators", "not be wiped");
     }
 }

@@ -13,6 +13,7 @@ import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -83,6 +84,51 @@ class NextStepTest {
                 .isEqualTo(offered && facts.equals("shared"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"HEIGHT_REGRESSION, 560", "HEIGHT_REGRESSION, 9000", "CONFLICT, 560", "STEP_REGRESSION, 560"})
+    void waitComesBeforeTheLoweringAndItsRisk(ReasonCode reason, long mark) {
+        Advice advice = table(mark, "rpc rolledback").afterRefusal(reason);
+
+        assertThat(steps(advice)).isEmpty();
+        assertThat(advice.sentence())
+                .startsWith(new WaitForMark(NEWEST, mark, Optional.of(Duration.ofSeconds(6))).advice())
+                .containsSubsequence("501 to 560", "slashed", "troubleshoot.md#lower-the-mark");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    rpc signed unconfirmed           | false
+                    halted signed unconfirmed        | false
+                    signed unconfirmed               | false
+                    rpc rolledback unconfirmed       | true
+                    halted rolledback                | true
+                    rolledback                       | true
+                    rpc signed                       | true
+                    rpc unconfirmed                  | true
+                    rpc signed unconfirmed recovered | true
+                    """)
+    void loweringWarnsOfSlashingUnlessItOnlyUndoesARaise(String facts, boolean warns) {
+        String advice =
+                table(9000, facts).afterRefusal(ReasonCode.HEIGHT_REGRESSION).sentence();
+
+        assertThat(advice).contains("state lower");
+        assertThat(advice.contains("slashed")).isEqualTo(warns);
+    }
+
+    @Test
+    void haltedChainIsNotPromisedToReachTheMark() {
+        assertThat(table(560, "halted rolledback").halted(false).sentence())
+                .contains("60 more blocks", "slashed")
+                .doesNotContain("by itself");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HEIGHT_REGRESSION, 560, rolledback", "CONFLICT, 500, rpc signed"})
+    void noLoweringIsOfferedUnlessTheChainWasSeenBelowTheMark(ReasonCode reason, long mark, String facts) {
+        assertThat(table(mark, facts).afterRefusal(reason).remedies())
+                .noneMatch(step -> step.command().contains("lower"));
+    }
+
     @Test
     void onlyAKeyThatIsKnownToHaveVotedIsUnjailed() {
         assertThat(steps(table(20, "rpc").outsideTheSet(false))).isEmpty();
@@ -130,7 +176,10 @@ class NextStepTest {
                 null,
                 flag.apply("nofile"),
                 flag.apply("copied"),
-                flag.apply("recovering"));
+                flag.apply("recovering"),
+                facts.contains("rolledback")
+                        ? Long.valueOf(NEWEST + 60)
+                        : facts.contains("signed") ? Long.valueOf(NEWEST - 5) : null);
         Situation situation = new Situation(
                         "one",
                         "a.toml",
@@ -146,6 +195,7 @@ class NextStepTest {
                 key,
                 situation,
                 rpc ? Optional.of(NEWEST) : Optional.empty(),
+                rpc && !halted ? Optional.of(Duration.ofSeconds(6)) : Optional.empty(),
                 facts.contains("recovered"),
                 facts.contains("shared"),
                 facts.contains("several"));

@@ -63,7 +63,8 @@ final class ReportSketch {
                 null,
                 unconfirmed,
                 null,
-                recovering ? true : null);
+                recovering ? true : null,
+                reservations > 0 && !mark.position().endsHeight() ? mark.height() : null);
     }
 
     /** A connected link whose last request was signed, or refused for this reason. */

@@ -162,6 +162,7 @@ public final class SampleCluster {
                         null,
                         null,
                         secondSigner,
+                        null,
                         null));
         return this;
     }

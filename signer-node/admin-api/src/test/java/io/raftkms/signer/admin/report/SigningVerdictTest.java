@@ -89,7 +89,7 @@ class SigningVerdictTest {
 
         assertThat(ready(List.of(refusing), List.of(key("chain-1", FLOOR))).sentence())
                 .startsWith(
-                        "NOT SIGNING: every vote of chain-1 is refused: height regression: asked 7/0/prevote, last height 9: let the node catch up")
+                        "NOT SIGNING: every vote of chain-1 is refused: height regression: asked 7/0/prevote, last height 9: wait while")
                 .doesNotContain("lower", "forget", "never-used");
     }
 

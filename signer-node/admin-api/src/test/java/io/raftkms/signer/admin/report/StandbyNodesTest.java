@@ -57,7 +57,9 @@ class StandbyNodesTest {
                 report(relay("val-2", 0, id -> link(id, NODE, state, sinceSeconds, height, signedMs, failed)));
 
         assertThat(report.chain("one").orElseThrow().chainState()).as(name).isEqualTo(ChainState.SIGNING);
-        assertThat(report.verdict().warnings()).hasSize(unfit);
+        assertThat(report.verdict().warnings())
+                .hasSize(unfit)
+                .allMatch(warning -> warning.contains("double_sign_check_height"));
         assertThat(report.assessment().unfitStandbys("one")).isEqualTo(unfit);
         assertThat(depending(report, "val-1", report).isEmpty()).isEqualTo(canTakeOver);
         assertThat(depending(report, "val-2", report)).isEmpty();

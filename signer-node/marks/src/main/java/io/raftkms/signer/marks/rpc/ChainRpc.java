@@ -97,7 +97,7 @@ public final class ChainRpc {
     public NodeStatus current() throws IOException, InterruptedException {
         NodeStatus status = status();
         if (status.catchingUp()) {
-            throw new IOException("node " + preferred.node + ": the node is catching up: its blocks are old");
+            throw new IOException("node " + preferred.node + ": " + status.unfinishedSync());
         }
         return status;
     }

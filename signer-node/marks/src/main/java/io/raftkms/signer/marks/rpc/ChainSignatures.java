@@ -163,7 +163,7 @@ public final class ChainSignatures {
                         "node " + node + ": the commit of block " + illegible + " has an unreadable vote");
             }
             if (highest.isEmpty() && status.catchingUp()) {
-                throw new IOException("node " + node + ": it is catching up; its newest block is " + newest);
+                throw new IOException("node " + node + ": " + status.unfinishedSync());
             }
         }
 

@@ -126,7 +126,7 @@ public final class NodeRpc {
     public long newest(String chainId) throws IOException, InterruptedException {
         NodeStatus status = status(chainId);
         if (status.catchingUp()) {
-            throw new IOException("the node is catching up: its blocks are old");
+            throw new IOException(status.unfinishedSync());
         }
         return status.height();
     }

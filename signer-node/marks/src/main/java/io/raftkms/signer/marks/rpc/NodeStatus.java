@@ -18,4 +18,10 @@ public record NodeStatus(long height, Instant time, long earliest, boolean catch
     /** A node that is catching up comes after all others. */
     public static final Comparator<NodeStatus> NEWEST_FIRST = Comparator.comparing(NodeStatus::catchingUp)
             .thenComparing(Comparator.comparingLong(NodeStatus::height).reversed());
+
+    /** What {@link #catchingUp} shows. A node that restarts on a halted chain reports it too, and one answer cannot tell. */
+    String unfinishedSync() {
+        return "the node is in sync mode at block " + height + ": it is catching up if that height rises, and otherwise"
+                + " the whole chain may be halted";
+    }
 }

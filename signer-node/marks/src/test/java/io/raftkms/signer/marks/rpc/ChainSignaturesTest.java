@@ -105,7 +105,7 @@ class ChainSignaturesTest {
     void nodeThatIsCatchingUpShowsWhatItHasAndProvesNothingElse() throws Exception {
         node.catchingUp(true);
         assertThat(search(800_000).trouble())
-                .hasValueSatisfying(why -> assertThat(why).contains("catching up; its newest block is 1000000"));
+                .hasValueSatisfying(why -> assertThat(why).contains("block 1000000", "catching up"));
 
         signs(height -> true);
         assertThat(search(800_000).highest()).isEqualTo(at(NEWEST));

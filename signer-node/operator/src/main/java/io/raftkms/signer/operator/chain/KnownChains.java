@@ -297,8 +297,13 @@ final class KnownChains {
 
     /** The lines for the nodes that a change adds. */
     List<NodeSteps.NodeLine> addedNodeLines(ChainDefinition before, ChainDefinition wanted) {
-        List<NodeSteps.NodeLine> old = nodeLines(before);
-        return nodeLines(wanted).stream().filter(line -> !old.contains(line)).toList();
+        // A second node adds a note to the line of the first one, which is not new for that.
+        List<NodeSteps.NodeLine> old = nodeLines(before).stream()
+                .map(NodeSteps.NodeLine::withoutSharedNote)
+                .toList();
+        return nodeLines(wanted).stream()
+                .filter(line -> !old.contains(line.withoutSharedNote()))
+                .toList();
     }
 
     /** Whether the port is in the range from which a relay gets a free port. */

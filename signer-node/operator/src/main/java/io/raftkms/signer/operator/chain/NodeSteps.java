@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 public final class NodeSteps {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String ANY_ADDRESS = "0.0.0.0";
+    private static final String DOUBLE_SIGN_CHECK = "Keep double_sign_check_height = 0 on every node of this validator."
+            + " With a greater value,\na node finds the other node's votes, and never starts.";
 
     /**
      * What a node needs in its config.toml.
@@ -40,6 +42,13 @@ public final class NodeSteps {
         String text() {
             return "In config.toml of the node on " + host + ":\n"
                     + line.indent(2).stripTrailing() + (note == null ? "" : "\n" + note);
+        }
+
+        NodeLine withoutSharedNote() {
+            return new NodeLine(
+                    host,
+                    line,
+                    note == null ? "" : note.replace(DOUBLE_SIGN_CHECK, "").strip());
         }
 
         public void print(PrintWriter out) {
@@ -172,7 +181,10 @@ public final class NodeSteps {
 
     /** @param notes each may be null */
     private NodeLine line(String host, String address, String... notes) {
-        String note = Stream.of(notes).filter(Objects::nonNull).collect(Collectors.joining("\n"));
+        boolean several = chain.relays().size() + chain.nodes().size() > 1;
+        String note = Stream.concat(Stream.of(notes), Stream.ofNullable(several ? DOUBLE_SIGN_CHECK : null))
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("\n"));
         return new NodeLine(
                 host, String.join("\n", network.signerSetting(chain.id(), address)), note.isEmpty() ? null : note);
     }

@@ -50,8 +50,15 @@ class NodeStepsTest {
         assertThat(steps.lines().get(0).note()).contains("0.0.0.0", "-p 127.0.0.1:27101:27101", "127.0.0.1:9");
         assertThat(steps.lines().get(1).note())
                 .as("this node listens on 0.0.0.0 anyway")
-                .isNull();
+                .doesNotContain("container");
         assertThat(steps.switchOver()).containsSubsequence("container", "1. ", "-p 127.0.0.1:27101:27101");
+    }
+
+    @Test
+    void everyOneOfSeveralNodesIsToLeaveItsOwnDoubleSignCheckOff() {
+        assertThat(steps("hub-1", null, 27_101).lines())
+                .hasSize(2)
+                .allSatisfy(node -> assertThat(node.note()).contains("double_sign_check_height = 0"));
     }
 
     @Test

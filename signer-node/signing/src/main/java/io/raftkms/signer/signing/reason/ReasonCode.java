@@ -281,6 +281,9 @@ public enum ReasonCode {
             "%s",
             s -> Advice.of("read the log of " + s.holder()));
 
+    private static final String IF_NOT_RISING =
+            "If the height does not rise, the node is stuck, or the whole chain is halted";
+
     private final String summary;
     private final String sentence;
 
@@ -348,7 +351,7 @@ public enum ReasonCode {
             return Advice.of(
                             "act only if the chain is waiting for this validator at height " + height
                                     + " and the key has never signed"
-                                    + " at that height; in that case, run this command and then restart the node: ",
+                                    + " at that height under this chain id, not even before a rollback; in that case, run this command and then restart the node: ",
                             Remedy.run("state raise").chain(s.chainId()).with("--height", height - 1, "--chain-waits"))
                     .then(Remedy.restartNode(s.chainId()));
         }
@@ -401,7 +404,8 @@ public enum ReasonCode {
 
     private static Advice belowMark(Situation s) {
         if (s.request().mark().isEmpty() || s.request().asked().isEmpty()) {
-            return Advice.of("let the node catch up with the chain; signing resumes above the mark");
+            return Advice.of(
+                    "wait while the node's height rises; signing resumes by itself above the mark. " + IF_NOT_RISING);
         }
         HeightRoundStep mark = s.request().mark().get();
         HeightRoundStep asked = s.request().asked().get();
@@ -414,12 +418,12 @@ public enum ReasonCode {
                     : Advice.of("nothing to do: signing resumes at this height when the node moves past the "
                             + mark.step() + " step");
         }
-        String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
+        long first = mark.nextHeight();
+        String resumes = "signing resumes by itself at height " + first + " (blocks to go: " + (first - asked.height())
+                + "). Missed blocks can get the validator jailed. ";
         return s.haltedAt().isPresent()
-                ? Advice.of(resumes
-                        + ", so the chain must reach that height without this validator; lower the mark only if the"
-                        + " chain was restarted at a lower height (docs/troubleshoot.md)")
-                : Advice.of("let the node catch up with the chain; " + resumes);
+                ? Advice.of(resumes + "The chain must reach that height without this validator")
+                : Advice.of("wait while the node's height rises; " + resumes + IF_NOT_RISING);
     }
 
     private static Advice forAnotherChain(Situation s) {

@@ -97,7 +97,7 @@ class ReasonCodeTest {
         assertThat(sentence(
                         ReasonCode.ROUND_REGRESSION,
                         situation(MEMBER, RpcSituation.NONE, RUNS, HeightRoundStep.endOf(500), false)))
-                .endsWith("signing resumes at height 501");
+                .contains("resumes by itself at height 501");
     }
 
     @Test
