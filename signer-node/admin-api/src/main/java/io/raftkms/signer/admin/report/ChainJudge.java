@@ -408,7 +408,7 @@ final class ChainJudge {
                                         ? ", and the chain is halted at height "
                                         : ", and RPC shows no block at height ")
                                 + height,
-                        "check whether the node is cut off from the other validators. If it is not, look for an invalid"
+                        "check the node's peers. If it is not cut off from the other validators, look for an invalid"
                                 + " signature in the node's log; "
                                 + networks.ifFork() + ". Restart the node after the fix")));
     }

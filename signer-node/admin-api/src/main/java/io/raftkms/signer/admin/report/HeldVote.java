@@ -99,7 +99,7 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
         Advice keep = Advice.of(nodes() + " must pass the vote on. " + (isConnected() ? "Keep" : "Start")
                 + (several ? " these nodes" : " this node")
                 + (isConnected() ? " running" : "")
-                + ". If a node with the vote is cut off from the other validators, reconnect it. It must not be wiped or"
+                + ". If a node with the vote is cut off from the other validators, fix its peers. It must not be wiped or"
                 + " synced again before another validator has the vote");
         return isConnected() ? keep : keep.then(Remedy.startNode(chainId));
     }

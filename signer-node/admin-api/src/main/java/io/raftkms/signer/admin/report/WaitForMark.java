@@ -23,7 +23,10 @@ public record WaitForMark(long chainHeight, long markHeight, Optional<Duration> 
         return Math.max(0, markHeight - chainHeight);
     }
 
-    /** About how long these blocks take, in whole seconds; empty if the block interval is unknown. */
+    /**
+     * About how long these blocks take, in whole seconds; empty if the block interval is unknown. Each proposal that the
+     * validator misses adds a round.
+     */
     public Optional<Duration> time() {
         // A mistyped mark can be so high that the exact product overflows.
         return blockInterval
@@ -45,7 +48,7 @@ public record WaitForMark(long chainHeight, long markHeight, Optional<Duration> 
     private String remaining() {
         return "until the chain has passed the mark at height " + markHeight + ", which takes "
                 + count(blocks(), "block")
-                + time().map(time -> " (about " + rounded(time.toSeconds()) + ")")
+                + time().map(time -> " (about " + rounded(time.toSeconds()) + " at the usual pace)")
                         .orElse("")
                 + ". Signing then resumes by itself. Until then the validator misses every block, which can get it"
                 + " jailed";

@@ -34,7 +34,7 @@ final class SuspectRequests implements LinkEvents {
             "`",
             Remedy.run("audit conflicts"),
             "` shows which node sent the request. Either that node contradicted itself, or an undeclared node"
-                    + " uses the key");
+                    + " uses the key. If the chain was rolled back, these refusals are expected, and need no action");
 
     private record Seen(Problem problem, long atNanos) {}
 

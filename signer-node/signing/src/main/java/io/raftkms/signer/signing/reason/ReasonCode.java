@@ -50,7 +50,7 @@ public enum ReasonCode {
             "the request conflicts with an earlier signature",
             "conflicting data: different bytes were already signed at this height, round and step",
             s -> Advice.of(
-                    "check whether a second node uses the key; to see which node sent the request, run: ",
+                    "unless the chain was rolled back, check whether a second node uses the key; to see which node sent the request, run: ",
                     Remedy.run("audit conflicts").asOptional())),
     HEIGHT_REGRESSION("the node asks for a height below the mark", "height regression", ReasonCode::belowMark),
     ROUND_REGRESSION("the node asks for a round below the mark", "round regression", ReasonCode::belowMark),
