@@ -165,7 +165,8 @@ class HandoverLifecycle {
         assertThat(lowered.output())
                 .contains(
                         "Type the chain id to continue: ",
-                        "Type \"forget\" if the chain has no signature of the key above the new mark: ",
+                        "heights 8 to 9 twice",
+                        "Type \"forget\"",
                         "Reason, for the log: ",
                         "the high-water mark on chain " + CHAIN
                                 + " is height 7; 0 reservations above the mark still apply");

@@ -42,7 +42,7 @@ public record EnrolmentReport(
 
     /** The same result, as {@code state raise} reports it. */
     public MarkReport asRaise() {
-        return new MarkReport(chainId, publicKey, mark, 0, already, note);
+        return new MarkReport(chainId, publicKey, mark, 0, already, note, null);
     }
 
     public EnrolmentReport notDone() {

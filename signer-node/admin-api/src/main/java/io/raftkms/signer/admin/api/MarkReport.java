@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 
@@ -7,10 +8,23 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
  * The result of a command that moves a mark.
  *
  * @param binding after a lowering: how many reservations above the mark are still binding
+ * @param lastRepeatedHeight before a lowering: the greatest height that the key may then sign twice, or 0 if the ledger
+ *     knows of none. Otherwise, and from older releases, null and absent from the JSON
  */
 public record MarkReport(
-        String chainId, String publicKey, LedgerReport.Mark mark, int binding, boolean already, String note) {
+        String chainId,
+        String publicKey,
+        LedgerReport.Mark mark,
+        int binding,
+        boolean already,
+        String note,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Long lastRepeatedHeight) {
     public static MarkReport of(KeyId key, HeightRoundStep mark, int binding, boolean already) {
-        return new MarkReport(key.chainId(), key.publicKey().hex(), LedgerReport.Mark.of(mark), binding, already, null);
+        return new MarkReport(
+                key.chainId(), key.publicKey().hex(), LedgerReport.Mark.of(mark), binding, already, null, null);
+    }
+
+    public MarkReport repeatingUpTo(long height) {
+        return new MarkReport(chainId, publicKey, mark, binding, already, note, height);
     }
 }

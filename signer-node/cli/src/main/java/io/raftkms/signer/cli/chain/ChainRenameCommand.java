@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
@@ -90,7 +91,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenaming.Result> {
             return false;
         }
         String answer = new TerminalQuestion(MessageCode.DEFINITION_REFUSED, "--new-chain or --has-signed")
-                .ask("Has this key ever signed on " + newId
+                .ask(SigningTwice.from(1) + "\nHas this key ever signed on " + newId
                         + ", with any signer? Type \"never\" if that chain starts at height 1 and the key has never"
                         + " signed on it. Type \"yes\" if the key has signed, or if you are not sure: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
@@ -151,7 +152,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
         new TerminalQuestion(MessageCode.ROTATION_REFUSED, "--never-signed")
                 .require(
                         "never",
-                        "The cluster does not import a state file for the new key. Type \"never\""
+                        "The cluster does not import a state file for the new key. If that key has signed under this chain"
+                                + " id, it can sign those heights twice. " + SigningTwice.SLASHING + "\nType \"never\""
                                 + " if the key has never signed on " + id + ", and no other signer has it: ",
                         "\"never\"; nothing was changed");
     }

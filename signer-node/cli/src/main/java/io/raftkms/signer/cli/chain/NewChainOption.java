@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 final class NewChainOption {
     @Option(
             names = "--new-chain",
-            description = "Confirm that the key has never signed on this chain, and that no other signer will use the"
-                    + " key on this chain.")
+            description = "Confirm that the key has never signed under this chain id, not even before a reset, and"
+                    + " that no other signer will use the key on this chain.")
     private boolean given;
 
     @Option(

@@ -13,7 +13,7 @@ public final class ChainWaitsOptions {
     @Option(
             names = "--chain-waits",
             description = "Confirm that the chain is halted and waiting for this validator. You also confirm that"
-                    + " the key has not signed at the height where the chain halted. The key can then sign at that"
+                    + " the key has never signed at or above the halted height under this chain id. The key can then sign at that"
                     + " height, even though the chain has not confirmed the high-water mark. Restart the validator"
                     + " node afterwards.")
     private boolean chainWaits;
@@ -25,10 +25,11 @@ public final class ChainWaitsOptions {
 
     @Option(
             names = "--ignore-rpc",
-            description = "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
-                    + " validator. Use this option only if a node is stuck, is lost for good, does not serve"
-                    + " /consensus_state, or cannot hear the other validators. The validator can double-sign if the key has"
-                    + " already voted. A vote that a node does show still counts.")
+            description =
+                    "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
+                            + " validator. Use this option only if a node is stuck, is lost for good, does not serve"
+                            + " /consensus_state, or is cut off from the other validators. The validator can double-sign if the key has"
+                            + " ever signed at that height or above under this chain id. A vote that a node does show still counts.")
     private boolean ignoreRpc;
 
     public boolean given() {

@@ -1,8 +1,6 @@
 package io.raftkms.signer.cli.state;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -30,10 +28,8 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.text.Text;
-import java.io.Console;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +121,7 @@ public final class StateCommand extends CommandGroup {
             @Option(
                     names = "--new-chain",
                     required = true,
-                    description = "Confirm that the key has never signed on this chain.")
+                    description = "Confirm that the key has never signed under this chain id, not even before a reset.")
             private boolean newChain;
 
             @Option(
@@ -217,9 +213,9 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "lower",
             description = {
-                "Lower the high-water mark of a paused key. Use this command if the chain was restarted at a lower"
-                        + " height. The command asks you to confirm and to type a reason. The reason is kept in the"
-                        + " Raft log.",
+                "Lower the high-water mark of a paused key, to undo a mistyped raise, or if the chain was restarted at a"
+                        + " lower height and you cannot wait until it has passed the mark. The command asks you to"
+                        + " confirm and to type a reason. The reason is kept in the Raft log.",
                 "The cluster remembers the key's signatures above the new mark, and refuses requests that conflict with"
                         + " those signatures. To forget the signatures, add --forget-recent."
             },
@@ -241,7 +237,7 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--forget-recent",
                 description = "Also make the cluster forget what the key has signed above the new mark. The key can"
-                        + " then sign conflicting messages at those positions.")
+                        + " then sign those heights twice, for which the validator can be slashed.")
         private boolean forgetRecent;
 
         StateLowerCommand(Environment environment) {
@@ -259,7 +255,7 @@ public final class StateCommand extends CommandGroup {
             Remedy same = Remedy.run("state lower")
                     .with(key.words(), position.words())
                     .withIf(forgetRecent, "--forget-recent");
-            return new MarkChange(connection, same, this::say).lower(this::request, this::confirm);
+            return new MarkChange(connection, same, this::say).lower(this::request);
         }
 
         private LowerRequest request(String reason) {
@@ -277,27 +273,6 @@ public final class StateCommand extends CommandGroup {
         protected void print(MarkReport report, PrintWriter out) {
             out.println("the high-water mark on chain " + report.chainId() + " is " + Text.mark(report.mark()) + "; "
                     + report.binding() + " reservations above the mark still apply");
-        }
-
-        /** Asks the operator for the reason. There is no option for it, so that no script can lower a mark. */
-        private String confirm() {
-            TerminalQuestion question = new TerminalQuestion(MessageCode.LOWER_NOT_CONFIRMED, null);
-            Console console = question.console();
-            console.printf("Heights above the new high-water mark can be signed again on chain %s.%n", key.chainId());
-            question.require(key.chainId(), "Type the chain id to continue: ", "the chain id");
-            if (forgetRecent) {
-                console.printf("Earlier signatures at those heights will be forgotten, so the key can sign"
-                        + " conflicting messages.%n");
-                question.require(
-                        "forget",
-                        "Type \"forget\" if the chain has no signature of the key above the new mark: ",
-                        "\"forget\"");
-            }
-            String reason = console.readLine("Reason, for the log: ");
-            if (reason == null || reason.isBlank()) {
-                throw new CommandException(MessageCode.LOWER_NOT_CONFIRMED, "no reason was given");
-            }
-            return reason;
         }
     }
 

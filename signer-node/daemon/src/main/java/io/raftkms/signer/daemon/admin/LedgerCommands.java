@@ -35,6 +35,7 @@ import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
+import io.raftkms.signer.marks.plan.LoweringRisk;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.plan.Planner;
@@ -64,7 +65,7 @@ public final class LedgerCommands implements RouteGroup {
     private final Planning planning;
     private final BiConsumer<KeyId, String> wordAudit;
 
-    /** @param wordAudit records what was not checked before a key signs on the operator's word */
+    /** @param wordAudit records what was not checked before a key signs on an override */
     public LedgerCommands(
             ClusterMember member,
             ClusterView view,
@@ -177,10 +178,13 @@ public final class LedgerCommands implements RouteGroup {
     public CompletableFuture<MarkReport> checkLower(LowerRequest request) {
         KeyId key = key(request.chainId(), request.publicKey());
         requireLeader();
-        return CompletableFuture.completedFuture(lowered(key, rehearse(lowering(key, request, "check"))));
+        Command.Lower command = lowering(key, request, "check");
+        MarkReport report = lowered(key, rehearse(command));
+        return CompletableFuture.completedFuture(report.repeatingUpTo(
+                LoweringRisk.lastRepeatedHeight(member.ledger().key(key).orElseThrow(), command)));
     }
 
-    private static Command lowering(KeyId key, LowerRequest request, String reason) {
+    private static Command.Lower lowering(KeyId key, LowerRequest request, String reason) {
         return Arguments.usage(() -> new Command.Lower(
                 key,
                 Arguments.position(request.height(), request.round(), request.step()),

@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.HandedOverMarks;
 import java.util.List;
@@ -22,16 +23,17 @@ final class MarkAdvice {
 
     private static final String READ_EVERY_NODE =
             "Start each of your nodes and its relay, wait until the node is in sync"
-                    + " and has peers, and repeat the command. Add --rpc for each of your nodes that the chain's settings do not"
+                    + " and connected to the other validators, and repeat the command. Add --rpc for each of your nodes that the chain's settings do not"
                     + " read. Restart a node that still reports the key from before a rotation.";
 
-    private static final String HEAR_THE_OTHERS =
-            "Connect your node to its peers, wait until the other validators have" + " voted, and repeat the command.";
+    private static final String AWAIT_OTHER_VOTES =
+            "Connect your node to the other validators, wait until they have voted, and repeat the command.";
 
-    private static final String OVERRIDE = "\nIf that is impossible, only your word can replace this check, and the"
-            + " validator can double-sign if you are wrong. Make sure that a lost node never starts again, and ask the"
-            + " other validators whether /consensus_state on their nodes has a vote of this key. Only if no node has such"
-            + " a vote, run this command for the chain's last block, and keep every --rpc that you gave: ";
+    private static final String OVERRIDE =
+            "\nIf that is impossible, only an override can replace this evidence, and the"
+                    + " validator can double-sign if you are wrong. Make sure that a lost node never starts again, and ask the"
+                    + " other validators whether /consensus_state on their nodes has a vote of this key. Only if no node has such"
+                    + " a vote, and the key has never signed a later height under this chain id, run this command for the chain's last block, and keep every --rpc that you gave: ";
 
     private MarkAdvice() {}
 
@@ -49,9 +51,9 @@ final class MarkAdvice {
     }
 
     static String tooFewVotes(long height, long unheard, long total) {
-        return "none of your nodes has heard enough other validators at height " + height + ": "
-                + percent(unheard, total) + " of the voting power was not heard. A node without peers cannot show"
-                + " a vote of the key that it has forgotten";
+        return "none of your nodes shows enough votes of other validators at height " + height + ": the votes of "
+                + percent(unheard, total) + " of the voting power are missing. A node that is cut off from the other"
+                + " validators cannot show a vote of the key that it has forgotten";
     }
 
     /** Rounds up, so that 0 % means nobody. */
@@ -66,17 +68,19 @@ final class MarkAdvice {
         }
         if (ground instanceof Ground.NetworkHeard heard) {
             return Optional.of((heard.soleValidator()
-                            ? "the key is the chain's sole validator, so only its own nodes were heard"
-                            : percent(heard.unheard(), heard.total()) + " of the voting power was not heard")
-                    + ". A node that is down or cut off can still hold a vote of the key");
+                            ? "the key is the chain's sole validator, so only its own nodes were read"
+                            : "the votes of " + percent(heard.unheard(), heard.total())
+                                    + " of the voting power are missing")
+                    + ". A node that is down or cut off can still hold a vote of the key. "
+                    + SigningTwice.from(height));
         }
-        return word(ground, height);
+        return word(ground, height).map(override -> override + ". " + SigningTwice.from(height));
     }
 
-    /** Present if the ground is the operator's word. The output and the audit log get this sentence. */
+    /** Present for an override. The output and the audit log get this sentence. */
     static Optional<String> word(Ground ground, long height) {
         return ground instanceof Ground.OperatorsWord word
-                ? Optional.of("the key may sign at height " + height + " on the operator's word. Its earlier votes"
+                ? Optional.of("the key may sign at height " + height + " because of an override. Its earlier votes"
                         + " were not checked in full: " + word.unchecked())
                 : Optional.empty();
     }
@@ -85,7 +89,7 @@ final class MarkAdvice {
      * The refusal, with the next safe step. No override is offered while a node is further or still learns votes.
      *
      * @param again the command without a height
-     * @param override the command with the operator's word
+     * @param override the command with the override
      */
     static Failure refusal(Ground.Missing missing, Remedy again, Remedy override) {
         Advice next = switch (missing.gap()) {
@@ -100,7 +104,7 @@ final class MarkAdvice {
                         "Repeat the command. On a chain with an initial_height above 1, no node"
                                 + " can list the validators before the first block." + OVERRIDE,
                         override.asOptional());
-            case TOO_FEW_VOTES -> Advice.of(HEAR_THE_OTHERS + OVERRIDE, override.asOptional());
+            case TOO_FEW_VOTES -> Advice.of(AWAIT_OTHER_VOTES + OVERRIDE, override.asOptional());
             case STILL_CHANGING -> Advice.of("Repeat the command.");
         };
         return Failure.of(MessageCode.WATCH_NOT_DONE, missing.observed(), next);

@@ -309,7 +309,8 @@ public final class Planner {
                     MessageCode.IMPORT_REFUSED,
                     "the key is sealed at " + state.get().mark() + ", above the state file and far above the chain",
                     Advice.of(
-                            "If the chain was reset, take it over without a file, and then lower the mark: ",
+                            "If the chain was reset, take it over without a file. Then wait until the chain has passed the seal,"
+                                    + " or lower the mark, which lets the key sign those heights twice: ",
                             Remedy.run("chain take-over")
                                     .with(key.chainId(), "--no-wait")
                                     .onLeader()));
@@ -413,7 +414,8 @@ public final class Planner {
                     MessageCode.RAISE_REFUSED,
                     "the mark would be at " + after().mark().asMark() + ", but the chain waits at height "
                             + floor.nextHeight() + "; nothing was changed",
-                    Advice.of("If the chain was reset, give a state file that was written after the reset."));
+                    Advice.of("If the chain was reset, and the old signer has signed since, give the state file that it"
+                            + " wrote last. Never give a file from a backup."));
         }
         rehearse(chain.raise(rehearsed, floor), MessageCode.RAISE_REFUSED);
         chain.requireNoVoteAbove(after(), floor);

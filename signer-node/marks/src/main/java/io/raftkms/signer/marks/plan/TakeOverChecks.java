@@ -8,8 +8,10 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ChainIdMismatch;
 import io.raftkms.signer.admin.report.DefinedChain;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
  * <tr><td>the key is sealed far above the chain<td>warn<td>warn
  * <tr><td>the key is sealed and paused<td>warn<td>warn
  * <tr><td>no state file, and the chain is unreadable<td>refuse<td>warn, and take the operator's height
+ * <tr><td>no state file, and the newest blocks lack the key's vote<td>warn of a rollback<td>warn of a rollback
  * <tr><td>no state file, and the chain is halted or needs the key<td>refuse<td>refuse, unless it looks reset
  * </table>
  */
@@ -162,7 +165,9 @@ final class TakeOverChecks {
                         "warning: the key is sealed at height " + sealed.mark().height() + ", but RPC shows " + id
                                 + " at height " + newest
                                 + ". The key will not sign below the seal. If the RPC node is only behind, use another node."
-                                + " If the chain was reset, stop the old signer, and take the chain over with"
+                                + " If the chain was reset, you can wait until it has passed the seal. Otherwise the key"
+                                + " may sign those heights twice. " + SigningTwice.SLASHING
+                                + " To accept that risk, stop the old signer, and take the chain over with"
                                 + " --old-signer-stopped and --no-wait. Then run these commands on the"
                                 + " leader, with the chain's height three blocks after that stop. If the chain waits for"
                                 + " you, give the last position that the old signer signed on it instead:\n  ",
@@ -208,8 +213,8 @@ final class TakeOverChecks {
         if (!chain.hasRpc()) {
             throw refused(
                     id + " has no RPC address, so the cluster cannot find the chain's height",
-                    withFile("Add --rpc with the address of a node of the chain. If the key has never signed on this"
-                            + " chain, add --new-chain. Otherwise, "));
+                    withFile("Add --rpc with the address of a node of the chain. If the key has never signed under this"
+                            + " chain id, add --new-chain. Otherwise, "));
         }
         // The leader reads a chain's own sources at once, before it is told of the given nodes.
         if (chain.hasGivenNodes() && chain.usesRelays()) {
@@ -229,7 +234,8 @@ final class TakeOverChecks {
             notes.accept(Advice.of(
                     "warning: " + id + " cannot be read: " + whyBlind().get()
                             + ". The key signs nothing before RPC has confirmed its mark, and nothing at or below the"
-                            + " height that you give. RPC usually returns when the node has started.\n",
+                            + " height that you give. RPC usually returns when the node has started. If the chain was"
+                            + " rolled back, give the greatest height that it ever had.\n",
                     otherNode(),
                     "Without RPC, give the old signer's state file: ",
                     Remedy.run("chain take-over")
@@ -248,6 +254,20 @@ final class TakeOverChecks {
         requireNear(stated, newest);
         say(id + " is at height " + newest
                 + ", and its recent commits have more than two thirds of the voting power without this key");
+        warnOfRollback(newest);
+    }
+
+    /** After a rollback, the old signer refuses the heights that it has signed, so the newest blocks lack its votes. */
+    private void warnOfRollback(long newest) {
+        HeightRoundStep recent = HeightRoundStep.endOf(Math.max(0, newest - NEAR));
+        if (!looksReset() && chain.signatureAbove(recent).found().isEmpty()) {
+            notes.accept(Advice.of(
+                    "warning: no vote of the key was found in the newest blocks. " + SigningTwice.from(newest + 1)
+                            + " If the chain was rolled back, give the old signer's state file: ",
+                    Remedy.run("chain take-over")
+                            .with(id, "--state", Placeholder.STATE_FILE)
+                            .asOptional()));
+        }
     }
 
     private void requireNear(long stated, long newest) {
@@ -328,7 +348,7 @@ final class TakeOverChecks {
                 MessageCode.NOT_CONFIRMED,
                 "a chain without a block cannot be taken over by its height",
                 withFile("Do not type 1 instead, because the key could then not vote for the first block. If the key"
-                        + " has never signed on this chain, add --new-chain. Otherwise, "));
+                        + " has never signed under this chain id, add --new-chain. Otherwise, "));
     }
 
     private <T> Optional<T> readable(Evidence<T> evidence) {

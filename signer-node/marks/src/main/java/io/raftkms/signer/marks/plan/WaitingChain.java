@@ -140,7 +140,7 @@ final class WaitingChain {
                     MessageCode.WATCH_NOT_DONE,
                     "the votes for the halted height cannot be read: " + why + "; nothing was changed",
                     "Give the address of another node with --rpc. If you have no other node, and you know"
-                            + " what the key has signed, add --ignore-rpc.");
+                            + " that the key has never signed at or above that height under this chain id, add --ignore-rpc.");
         });
         Ground ground = ground(after, floor);
         if (!(ground instanceof Ground.Missing missing)) {

@@ -176,6 +176,18 @@ class PlannerTest {
     }
 
     @Test
+    void takeOverByHeightOffersTheStateFileIfTheKeyIsAbsentAsAfterARollback() {
+        Intent intent = Intent.takeOver(KEY, FROM_CHAIN);
+        assertThat(planned(intent).notes())
+                .flatExtracting(Advice::remedies)
+                .flatExtracting(Remedy::arguments)
+                .contains("--state");
+
+        chain.signed = precommit(100);
+        assertThat(planned(intent).notes()).flatExtracting(Advice::remedies).isEmpty();
+    }
+
+    @Test
     void chainThatNeedsTheKeyAsksForTheStateFile() {
         chain.needsKey = "it has half of the power";
 

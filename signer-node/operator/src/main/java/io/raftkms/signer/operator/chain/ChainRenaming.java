@@ -153,7 +153,8 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
     }
 
     private String word() {
-        return "the key may sign from height " + first + " on the operator's word that it has never signed on " + newId
+        return "the key may sign from height " + first
+                + " because of an override, which states that it has never signed on " + newId
                 + ". That was not checked";
     }
 

@@ -207,8 +207,11 @@ public final class TakeOverProgress {
     private void look(ClusterReport report, KeyReport now, boolean nodeIsDue) {
         requireNotPaused(now);
         if (now.unconfirmed() != null) {
-            once("this mark is unconfirmed: the cluster signs nothing until new blocks show that the old signer has"
-                    + " stopped, and then signs only above those blocks");
+            once(
+                    now.withoutStateFile() == null
+                            ? "this mark stays unconfirmed until the chain has produced new blocks"
+                            : "this mark is unconfirmed: the cluster signs nothing until it has searched new blocks for the old"
+                                    + " signer's votes, and then signs only above those blocks");
         }
         List<LinkFacts> links = links(report);
         connected = links.stream().anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));

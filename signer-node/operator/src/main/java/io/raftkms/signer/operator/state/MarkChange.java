@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
 public final class MarkChange {
@@ -109,11 +108,13 @@ public final class MarkChange {
         }
     }
 
-    /** Asks for the reason only if this member leads, and would accept the new mark. */
-    public MarkReport lower(Function<String, LowerRequest> withReason, Supplier<String> askForReason) {
+    /** Asks the operator only if this member leads, and would accept the new mark. */
+    public MarkReport lower(Function<String, LowerRequest> withReason) {
         connection.requireLeader(command);
-        connection.onLeader(AdminRoute.CHECK_LOWER, withReason.apply(null), command);
-        return connection.onLeader(AdminRoute.LOWER, withReason.apply(askForReason.get()), command);
+        LowerRequest request = withReason.apply(null);
+        MarkReport checked = connection.onLeader(AdminRoute.CHECK_LOWER, request, command);
+        String reason = new LoweringDialog(checked, request.forgetRecent()).confirm(connection);
+        return connection.onLeader(AdminRoute.LOWER, withReason.apply(reason), command);
     }
 
     /** Waits for the chain to confirm a mark. Each call waits on the leader, and gives the addresses to a new leader too. */
@@ -191,7 +192,7 @@ public final class MarkChange {
                 steps -> console.printf("%s%nStart the node after you have answered this question.%n", steps));
         files.flatMap(StateImport::takeDescription)
                 .ifPresent(file -> console.printf(
-                        "%s, says %s.%nThe file must have been copied after the old signer was stopped.%n",
+                        "%s, says %s.%nThe file must be from after the old signer was stopped, and never from a backup.%n",
                         file, Text.mark(plan.result().mark())));
         console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
         question.require(

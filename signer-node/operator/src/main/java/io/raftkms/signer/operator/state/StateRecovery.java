@@ -13,6 +13,7 @@ import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.api.ReturnReport;
 import io.raftkms.signer.admin.api.ReturnReport.Chain;
 import io.raftkms.signer.admin.api.ReturnRequest;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
@@ -147,6 +148,9 @@ public final class StateRecovery {
             record.oldMembers().forEach(member -> say("fenced " + member.member() + ": " + member.how()));
             admittedRelays().forEach(this::say);
             say(RecoveryRecord.WARNING);
+            say(
+                    "If a chain was rolled back, its key may have signed above that block, and can sign those heights twice. "
+                            + SigningTwice.SLASHING);
             if (wanted.chainWaits()) {
                 say("You also guarantee that the chain is halted, and that the old data or a node that was read has the"
                         + " key's last vote. Otherwise the key can double-sign.");

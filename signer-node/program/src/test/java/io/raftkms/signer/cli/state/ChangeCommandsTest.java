@@ -145,7 +145,7 @@ class ChangeCommandsTest {
 
     @Test
     void aLoweringThatIsPossibleIsConfirmed() throws IOException {
-        answers.put("/v1/state/lower/check", new MarkReport("chain-1", "00", MARK, 0, false, null));
+        answers.put("/v1/state/lower/check", new MarkReport("chain-1", "00", MARK, 0, false, null, 0L));
 
         CommandRun run = run("state lower --chain-id chain-1 --height 5");
 

@@ -1,0 +1,28 @@
+package io.raftkms.signer.admin.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The warnings for a key that may sign a height again. A vote stays valid under its chain id, even if the chain has
+ * discarded its height, so the question is always whether the key has ever signed there.
+ */
+@NullMarked
+public final class SigningTwice {
+    /** What a second signature costs. */
+    public static final String SLASHING =
+            "Anyone who has the old votes can then have the validator slashed, until that evidence expires.";
+
+    private SigningTwice() {}
+
+    /** For heights at which the key is known to have been in use. */
+    public static String between(long first, long last) {
+        return "The key may sign " + (first == last ? "height " + first : "heights " + first + " to " + last)
+                + " twice, because its old votes stay valid under this chain id. " + SLASHING;
+    }
+
+    /** For a first height above which only the operator knows the key's past. */
+    public static String from(long first) {
+        return "If the key has ever signed at height " + first + " or above under this chain id, even before a rollback"
+                + " or a restart of the chain, it can sign those heights twice. " + SLASHING;
+    }
+}

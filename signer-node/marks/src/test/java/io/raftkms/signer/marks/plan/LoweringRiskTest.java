@@ -1,0 +1,86 @@
+package io.raftkms.signer.marks.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.RecordedKey;
+import org.junit.jupiter.api.Test;
+
+/** Which heights a lowering opens for a second signature. */
+class LoweringRiskTest {
+    private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final KeyState NEW = KeyState.enrolled(KEY, new Enrolment.NewChain(1));
+
+    @Test
+    void rollbackRepeatsTheHeightsUpToTheLastSignature() {
+        assertThat(repeated(signedUpTo(500), 440)).isEqualTo(500);
+    }
+
+    @Test
+    void undoingAMistypedRaiseRepeatsNothing() {
+        assertThat(repeated(raised(signedUpTo(500), 5000), 500)).isZero();
+        assertThat(repeated(raised(NEW, 5000), 10)).isZero();
+    }
+
+    @Test
+    void loweringPastAMistypedRaiseRepeatsOnlyTheSignedHeights() {
+        assertThat(repeated(raised(signedUpTo(500), 5000), 499)).isEqualTo(500);
+    }
+
+    @Test
+    void reservationsThatStayBindingRepeatNothing() {
+        Command.Lower keeping = new Command.Lower(KEY, HeightRoundStep.endOf(499), false, "test");
+
+        assertThat(LoweringRisk.lastRepeatedHeight(signedUpTo(500), keeping)).isZero();
+    }
+
+    @Test
+    void heightsOfAnotherSignerCount() {
+        KeyState takenOver = KeyState.enrolled(KEY, Claims.floor(HeightRoundStep.endOf(500)));
+
+        assertThat(repeated(takenOver, 440)).isEqualTo(500);
+        assertThat(repeated(takenOver.confirmed(503), 501)).isEqualTo(503);
+        assertThat(repeated(signedUpTo(500).raised(Claims.floor(precommit(600))), 550))
+                .isEqualTo(600);
+        assertThat(repeated(signedUpTo(500).closed().readmitted(Claims.floor(HeightRoundStep.endOf(600))), 550))
+                .isEqualTo(600);
+    }
+
+    @Test
+    void heightsThatAnEarlierLoweringForgotCount() {
+        assertThat(repeated(lowered(signedUpTo(500), 440), 430)).isEqualTo(500);
+
+        KeyState undone = lowered(raised(signedUpTo(500), 5000), 500);
+        assertThat(repeated(undone, 430)).isEqualTo(500);
+        assertThat(repeated(raised(undone, 6000), 500)).isZero();
+    }
+
+    private static long repeated(KeyState key, long height) {
+        return LoweringRisk.lastRepeatedHeight(
+                key, new Command.Lower(KEY, HeightRoundStep.endOf(height), true, "test"));
+    }
+
+    private static KeyState signedUpTo(long height) {
+        return NEW.reserved(new Reservation(precommit(height), ByteString.fromHex("01")));
+    }
+
+    private static KeyState raised(KeyState key, long height) {
+        return key.raised(Claims.floor(HeightRoundStep.endOf(height)));
+    }
+
+    private static KeyState lowered(KeyState key, long height) {
+        return key.lowered(new Lowering(1, key.mark(), HeightRoundStep.endOf(height), true, "test"));
+    }
+
+    private static HeightRoundStep precommit(long height) {
+        return new HeightRoundStep(height, 0, Step.PRECOMMIT);
+    }
+}
