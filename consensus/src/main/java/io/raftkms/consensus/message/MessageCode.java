@@ -1349,9 +1349,9 @@ public enum MessageCode implements ProblemCode {
             2901,
             ExitCode.DISK,
             "Low disk space",
-            "The data directory has less free space than warn_free_mb in [disk].",
-            "Free up space on the file system of data/. If the free space falls below floor_free_mb, the"
-                    + " member gives up leadership."),
+            "The data directory has less free space than warn_free_mb in [disk], or too little for the audit log.",
+            "Free up space on the file system of data/. Shortly above floor_free_mb, the audit log stops recording."
+                    + " Below floor_free_mb, the member gives up leadership."),
     DISK_SPACE_FLOOR(
             2902,
             ExitCode.DISK,

@@ -30,7 +30,8 @@ public record DiskSettings(long warnFree, long floorFree) {
             128,
             "If the free space falls below this many MiB, the member hands over leadership. It then leads only if no"
                     + " other member can. The same happens if the member cannot create files. The member keeps its"
-                    + " Raft vote and keeps replicating the log.");
+                    + " Raft vote and keeps replicating the log. The audit log stops recording 32 MiB above this"
+                    + " level.");
 
     static final Table TABLE = new Table(
             "[disk]",

@@ -2,6 +2,8 @@ package io.raftkms.signer.daemon.audit;
 
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.signer.daemon.audit.AuditEvents.Conflict;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The alarms of the audit: each is a WARN line, and a number in the metrics. */
@@ -9,6 +11,7 @@ public final class AuditAlarms {
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong conflicts = new AtomicLong();
+    private final Map<String, String> logged = new ConcurrentHashMap<>();
 
     /** Events that are missing from the chain; a gap record in the chain says so. */
     public long lost() {
@@ -48,9 +51,23 @@ public final class AuditAlarms {
                 "audit: {} events are missing from the audit log (the queue was full); signing is unaffected", events);
     }
 
+    /** A failed write is repeated every second, so a failure is logged only once until {@link #recovered}. */
     void failed(String what, Throwable cause) {
         failures.incrementAndGet();
-        AuditLog.LOG.warn("audit: {}: {}; signing is unaffected", what, PlainCause.of(cause));
+        String reason = PlainCause.of(cause);
+        if (!reason.equals(logged.put(what, reason))) {
+            AuditLog.LOG.warn("audit: {}: {}; signing is unaffected", what, reason);
+        }
+    }
+
+    /** The chain and the anchor were written. */
+    void recovered() {
+        logged.clear();
+    }
+
+    /** Counts lines that were skipped for lack of space. The log has already said that the audit has stopped. */
+    void skipped(long lines) {
+        lost.addAndGet(lines);
     }
 
     /** Counts every conflict. One between two declared nodes is normal, so there is no WARN line. */

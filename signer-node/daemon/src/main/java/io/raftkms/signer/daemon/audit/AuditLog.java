@@ -7,6 +7,8 @@ import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
@@ -32,6 +34,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * the events from the queue, writes them to the chain, and calls fsync each second. When the queue is full or the disk
  * fails, events are lost. That raises an alarm, and a gap record states their number as soon as writing works again.
  * The chains share the queue by the rule of {@link SharedCapacity}, so a flood on one chain costs only its own events.
+ *
+ * <p>The audit logs of all members grow together, so they must never be what fills the disks. Recording stops a little
+ * above {@code floor_free_mb}, and continues when there is space again. Conflicts still raise their alarms meanwhile.
  */
 public final class AuditLog implements AppliedObserver, DecisionListener, LinkEvents, AutoCloseable {
     /**
@@ -61,12 +67,16 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     /** An event that wakes the thread belongs to a signature that is on its way, and writing it would slow that down. */
     private static final long LINGER_MILLIS = 10;
 
+    /** Recording stops this far above the floor, which leaves room for Raft's files. It resumes twice as far above. */
+    static final long MARGIN_BYTES = 32L << 20;
+
     static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     private final AuditSettings settings;
     private final AuditOwner owner;
     private final Clock clock;
     private final long known;
+    private final LongSupplier aboveFloor;
     private final BlockingQueue<Queued> queue = new LinkedBlockingQueue<>();
     private final SharedCapacity places;
     private final AtomicLong dropped = new AtomicLong();
@@ -74,6 +84,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private final Thread thread = DaemonThreads.named("audit").newThread(this::run);
 
     private volatile boolean ending;
+    private volatile boolean lacksSpace;
     private volatile AuditHead forced = AuditHead.NONE;
     // The rest belongs to the thread.
     private AuditWriter writer;
@@ -95,7 +106,8 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private record Queued(String chainId, int places, AuditEvent event) {}
 
     /** @param known entries up to this index are already in the chain */
-    AuditLog(AuditSettings settings, AuditOwner owner, Clock clock, long known, int capacity) {
+    AuditLog(AuditSettings settings, AuditOwner owner, Clock clock, LongSupplier aboveFloor, long known, int capacity) {
+        this.aboveFloor = aboveFloor;
         this.settings = settings;
         this.owner = owner;
         this.clock = clock;
@@ -103,9 +115,13 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         this.places = new SharedCapacity(capacity);
     }
 
-    /** Collects events but writes nothing yet: another process may still own the directory. */
-    public static AuditLog listening(AuditSettings settings, AuditOwner owner, Clock clock) {
-        return new AuditLog(settings, owner, clock, AuditTail.lastIndex(settings.directory()), QUEUE);
+    /**
+     * Collects events but writes nothing yet: another process may still own the directory.
+     *
+     * @param aboveFloor the free bytes for the directory, less {@code floor_free_mb}
+     */
+    public static AuditLog listening(AuditSettings settings, AuditOwner owner, Clock clock, LongSupplier aboveFloor) {
+        return new AuditLog(settings, owner, clock, aboveFloor, AuditTail.lastIndex(settings.directory()), QUEUE);
     }
 
     /** Starts writing, once this process owns the data directory. If writing fails, alarms report it later. */
@@ -115,6 +131,14 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     public AuditAlarms alarms() {
         return alarms;
+    }
+
+    /** Present while recording is stopped for lack of space. */
+    public Optional<Problem> warning() {
+        return lacksSpace
+                ? Optional.of(MessageCode.DISK_SPACE_LOW.seen(
+                        "the audit log has stopped recording, because its disk is almost full; signing is unaffected"))
+                : Optional.empty();
     }
 
     /** The last line that is durable. */
@@ -264,14 +288,34 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         if (writer == null && !reopen()) {
             return;
         }
+        followSpace();
         AuditEvent event = next();
         writeGapRecord();
         if (event != null) {
-            written++;
+            written += writer.isStopped() ? 0 : 1;
             event.write(writer, conflict -> alarms.conflict());
         }
         if (System.nanoTime() - tickAt >= SECOND) {
             tick();
+        }
+    }
+
+    private void measureSpace() {
+        boolean before = lacksSpace;
+        lacksSpace = aboveFloor.getAsLong() < (before ? 2 * MARGIN_BYTES : MARGIN_BYTES);
+        if (lacksSpace && !before) {
+            LOG.warn("audit: {}", warning().orElseThrow());
+        } else if (before && !lacksSpace) {
+            LOG.info("audit: the disk has space again, so recording continues");
+        }
+    }
+
+    private void followSpace() throws IOException {
+        if (!lacksSpace) {
+            writer.resume();
+        } else if (!writer.isStopped()) {
+            writeGapRecord();
+            writer.stop();
         }
     }
 
@@ -298,6 +342,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             opened = true;
             forced = writer.forced();
             LOG.info("audit: head {} in {}", forced, settings.directory());
+            measureSpace();
             return true;
         } catch (IOException e) {
             alarms.failed("cannot open the audit log in " + settings.directory(), e);
@@ -314,8 +359,10 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         if (full > 0) {
             alarms.overflowed(full);
         }
-        unreported += full;
-        if (unreported > 0) {
+        long skipped = writer.takeSkipped();
+        alarms.skipped(skipped);
+        unreported += full + skipped;
+        if (unreported > 0 && !writer.isStopped()) {
             writer.append("gap", AuditEvents.fields().put("why", "lost").put("events", unreported));
             written++;
             unreported = 0;
@@ -324,6 +371,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     private void tick() throws IOException {
         tickAt = System.nanoTime();
+        measureSpace();
         if (writer.needsCheckpoint() && tickAt - checkpointAt >= CHECKPOINT) {
             checkpointAt = tickAt;
             writer.append("checkpoint", AuditEvents.fields());
@@ -350,6 +398,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private void anchor() {
         try {
             AuditAnchor.write(settings.anchor(), writer.forced());
+            alarms.recovered();
         } catch (IOException e) {
             alarms.failed("cannot write the anchor " + settings.anchor(), e);
         }
@@ -373,6 +422,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             return;
         }
         try {
+            writer.resume();
             writeGapRecord();
             writer.append("closed", AuditEvents.fields());
             save();

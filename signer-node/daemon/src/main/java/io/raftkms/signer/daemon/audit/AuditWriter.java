@@ -47,6 +47,8 @@ public final class AuditWriter implements AutoCloseable {
     private long upto;
     private long said;
     private boolean unforced;
+    private boolean stopped;
+    private long skipped;
 
     private AuditWriter(AuditSettings settings, AuditOwner owner, Clock clock) {
         this.settings = settings;
@@ -73,11 +75,20 @@ public final class AuditWriter implements AutoCloseable {
         if (tail.isClean()) {
             writer.use(tail.newest().orElseThrow());
         } else {
+            // The new file must not be durable before the lines that it follows.
+            if (tail.newest().isPresent()) {
+                DurableFiles.force(tail.newest().get().path());
+            }
             writer.use(AuditFile.next(settings.directory(), tail.head().seq() + 1));
         }
-        writer.append("opened", writer.opening(why, tail));
-        writer.force();
-        writer.retire();
+        try {
+            writer.append("opened", writer.opening(why, tail));
+            writer.force();
+            writer.retire();
+        } catch (IOException e) {
+            writer.abandon();
+            throw e;
+        }
         return writer;
     }
 
@@ -129,7 +140,7 @@ public final class AuditWriter implements AutoCloseable {
 
     /** Whether the log was followed further than the last line says, so that a new line is due. */
     boolean needsCheckpoint() {
-        return upto > said;
+        return !stopped && upto > said;
     }
 
     /** Lines from now on say that the log was followed up to this index. */
@@ -137,8 +148,34 @@ public final class AuditWriter implements AutoCloseable {
         upto = Math.max(upto, index);
     }
 
+    /** Records that lines are missing from here on, and skips all lines until {@link #resume}. */
+    void stop() throws IOException {
+        append("gap", AuditEvents.fields().put("why", "low_space"));
+        force();
+        stopped = true;
+    }
+
+    void resume() {
+        stopped = false;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /** Returns the number of lines that were skipped since the last call. */
+    long takeSkipped() {
+        long lines = skipped;
+        skipped = 0;
+        return lines;
+    }
+
     /** Adds a line, which may stay in memory until {@link #force}. */
     void append(String kind, ObjectNode fields) throws IOException {
+        if (stopped) {
+            skipped++;
+            return;
+        }
         AuditLine.Encoded line =
                 AuditLine.after(head, clock.instant().truncatedTo(ChronoUnit.MILLIS), upto, kind, fields);
         byte[] bytes = line.bytes();
@@ -194,7 +231,7 @@ public final class AuditWriter implements AutoCloseable {
             if (!tooMany && !isTooOld(files.get(i), now)) {
                 break;
             }
-            Optional<AuditHead> last = endBefore(files.get(i + 1));
+            Optional<AuditHead> last = endBefore(files.subList(i + 1, files.size()));
             if (last.isEmpty()) {
                 break; // damaged parts are not removed
             }
@@ -210,6 +247,7 @@ public final class AuditWriter implements AutoCloseable {
                             .put("last_hash", old.getValue().hash()));
             force();
             Files.deleteIfExists(old.getKey().path());
+            DurableFiles.forceDirectory(settings.directory());
         }
     }
 
@@ -221,15 +259,17 @@ public final class AuditWriter implements AutoCloseable {
         return written.plus(settings.maxAge().get()).isBefore(now);
     }
 
-    /** The line to which the first line of a file refers; empty if that one cannot be read. */
-    private static Optional<AuditHead> endBefore(AuditFile next) throws IOException {
+    /** The line to which the first complete line of these files refers; empty if that one cannot be read. */
+    private static Optional<AuditHead> endBefore(List<AuditFile> later) throws IOException {
         try {
-            Optional<RawLine> first = next.firstLine();
-            if (first.isEmpty()) {
-                return Optional.empty();
+            for (AuditFile next : later) {
+                Optional<RawLine> first = next.firstLine().filter(RawLine::complete);
+                if (first.isPresent()) {
+                    AuditLine line = AuditLine.parse(first.get().bytes());
+                    return Optional.of(new AuditHead(line.head().seq() - 1, line.prev()));
+                }
             }
-            AuditLine line = AuditLine.parse(first.get().bytes());
-            return Optional.of(new AuditHead(line.head().seq() - 1, line.prev()));
+            return Optional.empty();
         } catch (AuditFormatException | IllegalArgumentException damaged) {
             return Optional.empty();
         }
@@ -237,7 +277,7 @@ public final class AuditWriter implements AutoCloseable {
 
     /** Called often enough to remove files that have become too old. */
     void retireByAge() throws IOException {
-        if (settings.maxAge().isPresent()) {
+        if (!stopped && settings.maxAge().isPresent()) {
             retire();
         }
     }
@@ -268,7 +308,7 @@ public final class AuditWriter implements AutoCloseable {
      * @param newest the newest file; empty before the first
      * @param head the last line that can be read
      * @param upto its log index
-     * @param torn the bytes after the last newline of the newest file
+     * @param torn the bytes after the last newline of the newest file that is not empty
      * @param damage any other damage in the newest file
      */
     public record AuditTail(
@@ -276,7 +316,10 @@ public final class AuditWriter implements AutoCloseable {
 
         /** Whether lines may be added to the newest file. */
         boolean isClean() {
-            return newest.isPresent() && torn.isEmpty() && damage.isEmpty();
+            return newest.isPresent()
+                    && torn.filter(line -> line.file().equals(newest.get().name()))
+                            .isEmpty()
+                    && damage.isEmpty();
         }
 
         /**
@@ -315,14 +358,16 @@ public final class AuditWriter implements AutoCloseable {
             int number = files.size() - 1;
             Scan newest = new Scan(files.get(number));
             Scan scan = newest;
+            Optional<TornLine> torn = newest.torn;
             while (scan.last == null && number > 0) {
                 scan = new Scan(files.get(--number));
+                torn = torn.isPresent() ? torn : scan.torn;
             }
             return new AuditTail(
                     Optional.of(newest.file),
                     scan.last == null ? AuditHead.NONE : scan.last.head(),
                     scan.last == null ? -1 : scan.last.upto(),
-                    newest.torn,
+                    torn,
                     newest.damage);
         }
 

@@ -23,6 +23,7 @@ import io.raftkms.signer.signing.threshold.ThresholdKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
 
 /**
  * A member's place in the cluster, and what the later steps share.
@@ -54,8 +55,11 @@ record ClusterParts(
         Optional<MemberSettings.Member> joiner = Membership.joiner(configuration, settings);
         DataDirectory data = new DataDirectory(settings.dataDirectory());
         AuditOwner owner = new AuditOwner(settings.clusterId(), settings.self().toString(), startup.version());
+        LongSupplier aboveFloor =
+                () -> configuration.audit().directory().toFile().getUsableSpace()
+                        - configuration.disk().floorFree();
         Optional<AuditLog> audit = configuration.audit().enabled()
-                ? Optional.of(AuditLog.listening(configuration.audit(), owner, startup.clock()))
+                ? Optional.of(AuditLog.listening(configuration.audit(), owner, startup.clock(), aboveFloor))
                 : Optional.empty();
         DefinitionSignal signal = new DefinitionSignal(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
         AppliedIndex applied = new AppliedIndex(signal);

@@ -18,6 +18,7 @@ import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.SiteDrills;
 import io.raftkms.signer.daemon.admin.UpgradeCommands;
+import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.devices.StrayKeyFile;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.time.Duration;
@@ -164,6 +165,7 @@ final class LocalFacts {
         all.addAll(parts.signing().rotations().warnings());
         all.addAll(parts.chains().proposals().warnings());
         all.addAll(parts.chains().votingShare().warnings());
+        parts.cluster().audit().flatMap(AuditLog::warning).ifPresent(all::add);
         parts.links().revoked().warning().ifPresent(all::add);
         UpgradeCommands.warning(parts.cluster().member()).ifPresent(all::add);
         parts.signing().signedHeightsFile().flatMap(SignedHeightsFile::warning).ifPresent(all::add);

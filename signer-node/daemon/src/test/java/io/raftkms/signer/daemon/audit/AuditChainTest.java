@@ -12,6 +12,8 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Transition;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
@@ -41,6 +43,7 @@ import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,11 +54,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A chain in a real directory: what it contains, and which changes to it are found. */
@@ -72,6 +78,7 @@ class AuditChainTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private LedgerState ledger = LedgerState.EMPTY;
     private long index;
+    private final AtomicLong aboveFloor = new AtomicLong(Long.MAX_VALUE);
 
     @BeforeEach
     void settings() {
@@ -250,12 +257,12 @@ class AuditChainTest {
     @Test
     void tornLineIsKeptAndDescribedByTheNextStart() throws IOException {
         List<AppliedEntry> entries = decisions(3);
-        write(entries.subList(0, 3));
+        AuditHead saved = write(entries.subList(0, 3));
         byte[] whole = Files.readAllBytes(file(0));
         Files.write(file(0), Arrays.copyOf(whole, whole.length - 10));
-        assertThat(verify().findings())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("middle of this line"));
+        assertThat(verify().findings()).isEmpty();
+        assertThat(verify().gaps()).hasSize(1);
+        assertThat(verify(saved).findings()).as("a line that was once complete").hasSize(1);
 
         write(entries);
 
@@ -264,6 +271,129 @@ class AuditChainTest {
         assertThat(Files.readString(file(1))).contains("\"torn\":{\"file\":\"audit-000000000001.jsonl\"");
         Files.write(file(0), Arrays.copyOf(whole, whole.length - 11));
         assertThat(verify().findings()).isNotEmpty();
+    }
+
+    /** The files only grow, so an interruption leaves a beginning of what was written. So does each further attempt. */
+    @Test
+    void interruptionAtAnyByteIsNoTampering() throws IOException {
+        settings = keeping(1_000, 100);
+        write(decisions(1));
+        List<Path> files = List.of(file(0), file(1));
+        List<byte[]> contents = List.of(Files.readAllBytes(file(0)), Files.readAllBytes(file(1)));
+        Files.delete(files.get(1));
+
+        for (int number = 0; number < files.size(); number++) {
+            byte[] whole = contents.get(number);
+            for (int length = 0; length <= whole.length; length++) {
+                Files.write(files.get(number), Arrays.copyOf(whole, length));
+                assertThat(verify().findings())
+                        .as("file %s, %s bytes", number, length)
+                        .isEmpty();
+            }
+        }
+    }
+
+    /** @param left the bytes that each failed attempt to open the log leaves in its file */
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "40", "0 0", "40 0", "0 40", "40 200 0"})
+    void failedAttemptsAfterATornLineAreNoTamperingAndDoNotStopRetention(String left) throws IOException {
+        settings = keeping(2_000, 6);
+        List<AppliedEntry> entries = decisions(20);
+        write(entries.subList(0, 1));
+        cut(file(0), Files.size(file(0)) - 10);
+        for (String bytes : left.split(" ", -1)) {
+            write(List.of());
+            cut(file(AuditFile.in(settings.directory()).size() - 1), Long.parseLong(bytes));
+            assertThat(verify().findings()).isEmpty();
+        }
+
+        for (AppliedEntry entry : entries) {
+            assertThat(verify(write(List.of(entry))).findings()).isEmpty();
+        }
+        assertThat(AuditFile.in(settings.directory())).hasSize(6);
+        assertThat(verify().firstSeq()).isGreaterThan(2);
+    }
+
+    @Test
+    void crashBeforeARetiredFileIsDeletedIsNoTampering() throws IOException {
+        settings = keeping(2_000, 3);
+        write(decisions(20));
+        Path oldest = file(0);
+        byte[] content = Files.readAllBytes(oldest);
+        settings = keeping(1 << 20, 2);
+        write(List.of());
+        assertThat(oldest).doesNotExist();
+
+        Files.write(oldest, content);
+
+        assertThat(verify().findings()).isEmpty();
+    }
+
+    @Test
+    void zerosAfterAPowerFailureAreNoTampering() throws IOException {
+        write(decisions(1));
+        Files.write(file(0), new byte[512], StandardOpenOption.APPEND);
+        Files.write(settings.anchor(), new byte[70]);
+
+        assertThat(verify().findings()).isEmpty();
+        assertThat(AuditAnchor.read(settings.anchor())).isEmpty();
+    }
+
+    @Test
+    void additionsThatNoInterruptionExplainsAreFound() throws IOException {
+        settings = keeping(2_000, 100);
+        AuditHead head = write(decisions(6));
+        Path newest = file(AuditFile.in(settings.directory()).size() - 1);
+
+        assertFoundAfterAppending(newest, "{\"seq\":1,");
+        assertFoundAfterAppending(file(0), Files.readString(file(1)).substring(0, 100));
+        assertFoundAfterAppending(
+                AuditFile.next(settings.directory(), head.seq() + 2).path(), "");
+    }
+
+    private void assertFoundAfterAppending(Path file, String text) throws IOException {
+        assertThat(verify().findings()).isEmpty();
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        assertThat(verify().findings()).hasSize(1);
+        cut(file, Files.size(file) - text.length());
+    }
+
+    private static void cut(Path file, long length) throws IOException {
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) length));
+    }
+
+    @Test
+    void recordingStopsAboveTheFloorAndResumesWithAGap() throws Exception {
+        aboveFloor.set(AuditLog.MARGIN_BYTES - 1);
+        AuditLog log = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 64);
+        List<AppliedEntry> entries = decisions(4);
+        entries.add(apply(new Command.Reserve(KEY, vote(4, 'B'))));
+        entries.forEach(log::applied);
+        log.begin();
+        Awaitility.await().until(() -> log.alarms().conflicts() == 1);
+        assertThat(kinds()).containsExactly("opened", "gap");
+        assertThat(log.warning().map(Problem::code)).contains(MessageCode.DISK_SPACE_LOW);
+
+        aboveFloor.set(2 * AuditLog.MARGIN_BYTES);
+        Awaitility.await().until(() -> log.warning().isEmpty());
+        log.applied(apply(new Command.Reserve(KEY, vote(5, 'A'))));
+        log.close();
+
+        assertThat(kinds()).containsExactly("opened", "gap", "gap", "applied", "closed");
+        assertThat(log.alarms().lost()).as("six decisions and a conflict").isEqualTo(7);
+        assertThat(said()).hasSize(1);
+        assertThat(verify(log.head()).findings()).isEmpty();
+    }
+
+    @Test
+    void lastingFailureIsLoggedOnce() {
+        AuditAlarms alarms = new AuditAlarms();
+
+        alarms.failed("cannot write", new IOException("No space left on device"));
+        alarms.failed("cannot write", new IOException("No space left on device"));
+
+        assertThat(alarms.failures()).isEqualTo(2);
+        assertThat(said()).hasSize(1);
     }
 
     @Test
@@ -352,7 +482,7 @@ class AuditChainTest {
 
     @Test
     void fullQueueLosesEventsWithAnAlarmAndAGapAndNeverWaits() throws Exception {
-        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 8);
+        AuditLog log = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 8);
         decisions(20).forEach(log::applied);
         log.begin();
         log.close();
@@ -372,7 +502,7 @@ class AuditChainTest {
     void directoryThatCannotBeMadeIsAnAlarmAndNothingElse() throws Exception {
         settings = new AuditSettings(
                 true, home.resolve("gone/audit"), home.resolve("anchor"), 1 << 20, 10, Optional.empty());
-        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 8);
+        AuditLog log = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 8);
         log.begin();
         decisions(20).forEach(log::applied);
         log.close();
@@ -383,7 +513,7 @@ class AuditChainTest {
 
     @Test
     void fullQueueIsAnAlarmWhileNothingIsWritten() {
-        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 8);
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 8);
 
         decisions(20).forEach(hanging::applied);
 
@@ -415,7 +545,7 @@ class AuditChainTest {
                 return this;
             }
         };
-        AuditLog log = new AuditLog(settings, OWNER, failing, -1, 16);
+        AuditLog log = new AuditLog(settings, OWNER, failing, aboveFloor::get, -1, 16);
         decisions(3).forEach(log::applied);
         log.begin();
         log.close();
@@ -427,7 +557,7 @@ class AuditChainTest {
 
     @Test
     void floodOfOneChainLeavesRoomForTheEventsOfOthers() {
-        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 8);
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 8);
         for (int request = 0; request < 20; request++) {
             refuse(hanging, "sick", new PrivvalRequest.PubKey("wrong"));
         }
@@ -439,7 +569,7 @@ class AuditChainTest {
 
     @Test
     void waitingEventsKeepNothingLargeOfTheirRequests() {
-        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 32);
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, aboveFloor::get, -1, 32);
         List<WeakReference<Object>> large = queueLargeRequests(hanging);
 
         Awaitility.await().until(() -> {

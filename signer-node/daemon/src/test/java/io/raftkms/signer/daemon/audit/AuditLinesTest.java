@@ -70,7 +70,11 @@ class AuditLinesTest {
         settings =
                 new AuditSettings(true, home.resolve("audit"), home.resolve("anchor"), 1 << 20, 10, Optional.empty());
         AuditOwner owner = new AuditOwner("cluster-1", "a#0a0a0a0a0a0a0a0a", "test");
-        log = AuditLog.listening(settings, owner, Clock.fixed(Instant.parse("2026-11-22T12:00:00Z"), ZoneOffset.UTC));
+        log = AuditLog.listening(
+                settings,
+                owner,
+                Clock.fixed(Instant.parse("2026-11-22T12:00:00Z"), ZoneOffset.UTC),
+                () -> Long.MAX_VALUE);
         log.begin();
     }
 

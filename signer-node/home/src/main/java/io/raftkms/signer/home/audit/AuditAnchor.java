@@ -33,8 +33,8 @@ public final class AuditAnchor {
     public static Optional<AuditHead> read(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
             String text = SavedText.lenientText(in.readNBytes(MAX_BYTES));
-            // After a power failure the file can be there without its content.
-            return text.isBlank() ? Optional.empty() : Optional.of(AuditHead.parse(text));
+            // After a power failure the file can be there without its content, or with zeros instead.
+            return text.trim().isEmpty() ? Optional.empty() : Optional.of(AuditHead.parse(text));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

@@ -123,6 +123,31 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         throw new AuditFormatException("it lacks required fields");
     }
 
+    /**
+     * Whether an interrupted write of the next line can have left these bytes. After a power failure, they may end with
+     * zeros.
+     */
+    public static boolean canBegin(AuditHead before, byte[] torn) {
+        int length = torn.length;
+        while (length > 0 && torn[length - 1] == 0) {
+            length--;
+        }
+        String text = new String(torn, 0, length, StandardCharsets.ISO_8859_1);
+        String start = "{\"seq\":" + (before.seq() + 1) + ",\"prev\":\"" + before.hash() + "\"";
+        return (start.startsWith(text) || text.startsWith(start)) && !goesOnAfterItsEnd(text);
+    }
+
+    private static boolean goesOnAfterItsEnd(String text) {
+        var suffix = SUFFIX.matcher(text);
+        while (suffix.find() && suffix.end() < text.length()) {
+            byte[] hashed = text.substring(0, suffix.start()).getBytes(StandardCharsets.ISO_8859_1);
+            if (Sha256.hex(hashed).equals(suffix.group(1))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The line as it stands in the file, without the newline. */
     public String text() {
         return new String(encode(), StandardCharsets.UTF_8).stripTrailing();

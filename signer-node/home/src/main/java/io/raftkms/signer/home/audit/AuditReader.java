@@ -19,6 +19,11 @@ public final class AuditReader {
         AtomicLong unreadable = new AtomicLong();
         for (AuditFile file : AuditFile.in(directory)) {
             file.forEachLine(line -> {
+                // A torn line is not part of the chain, even if only its newline is missing.
+                if (!line.complete()) {
+                    unreadable.incrementAndGet();
+                    return;
+                }
                 try {
                     lines.accept(AuditLine.parse(line.bytes()));
                 } catch (AuditFormatException damaged) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Reads a whole chain and finds every line that does not belong there.
@@ -18,8 +17,11 @@ import java.util.Optional;
  * <tr><td>lines removed, added or swapped</td><td>numbers, and the hash of the line before</td></tr>
  * <tr><td>a file cut off or removed, except for the last one</td><td>the next file's first line; the oldest file may be
  *     missing if a later line says that retention removed it</td></tr>
- * <tr><td>a torn line</td><td>allowed if the next opening line describes it, byte for byte</td></tr>
- * <tr><td>the end cut off after a whole line, or everything rewritten from some line to the end</td><td>only a head
+ * <tr><td>a torn line</td><td>allowed if the next opening line describes it, byte for byte. Without a description,
+ *     it must be the beginning of the next line, and the log must end there or be opened again: the write of the
+ *     description can fail too</td></tr>
+ * <tr><td>an empty file</td><td>allowed as the newest file, if its name fits</td></tr>
+ * <tr><td>the end cut off, or everything rewritten from some line to the end</td><td>only a head
  *     that was kept elsewhere</td></tr>
  * </table>
  */
@@ -32,12 +34,13 @@ public final class AuditVerification {
     private final List<AuditFinding> gaps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
+    /** The torn lines since the last complete line. */
+    private final List<Fragment> torn = new ArrayList<>();
+
     private AuditLine last;
-    private AuditHead retired = AuditHead.NONE;
+    private boolean startRetired;
     private AuditHead start = AuditHead.NONE;
     private AuditFinding startFinding;
-    private Optional<TornLine> torn = Optional.empty();
-    private AuditFinding tornAt;
     private String member = "";
     private long expected = -1;
     private boolean unread;
@@ -46,6 +49,18 @@ public final class AuditVerification {
     private String file = "";
     private long number;
     private int matchedHeads;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared or shared
+    private record Fragment(AuditFile file, long line, byte[] bytes) {
+        /** Whether a failed write of the line after this one explains the fragment. */
+        boolean follows(AuditHead before) {
+            return AuditLine.canBegin(before, bytes) && (line > 1 || file.firstSeq() == before.seq() + 1);
+        }
+
+        AuditFinding at(String what) {
+            return new AuditFinding(file.name(), line, what);
+        }
+    }
 
     private AuditVerification(Path directory, List<AuditHead> heads) {
         this.directory = directory;
@@ -65,20 +80,27 @@ public final class AuditVerification {
         List<AuditFile> files = AuditFile.in(directory);
         for (AuditFile next : files) {
             read(next);
+            boolean justCreated = next.equals(files.get(files.size() - 1)) && next.firstSeq() == head().seq() + 1;
+            if (number == 0 && !justCreated) {
+                found("the file is empty");
+            }
         }
         end(files);
-        AuditHead head = last == null ? AuditHead.NONE : last.head();
         return new AuditVerdict(
                 findings.isEmpty(),
                 directory.toString(),
                 files.size(),
                 lines,
                 firstSeq,
-                head.toString(),
+                head().toString(),
                 last == null ? -1 : last.upto(),
                 findings,
                 gaps,
                 notes);
+    }
+
+    private AuditHead head() {
+        return last == null ? AuditHead.NONE : last.head();
     }
 
     private void read(AuditFile next) throws IOException {
@@ -89,13 +111,9 @@ public final class AuditVerification {
             if (line.complete()) {
                 read(next, line.bytes());
             } else {
-                tornAt = new AuditFinding(file, number, "the file ends in the middle of this line");
-                torn = Optional.of(TornLine.of(next, line.bytes()));
+                torn.add(new Fragment(next, number, line.bytes()));
             }
         });
-        if (number == 0) {
-            found("the file is empty");
-        }
     }
 
     private void read(AuditFile of, byte[] bytes) {
@@ -125,15 +143,31 @@ public final class AuditVerification {
         }
         JsonNode told = line.fields().path("torn");
         boolean tells = line.kind().equals("opened") && told.isObject();
-        boolean fits = tells && torn.isPresent() && isOf(told, torn.get());
-        if (torn.isPresent() && !fits) {
-            findings(tornAt);
-        }
-        if (tells && !fits) {
+        boolean fits = tells && torn.removeIf(one -> isOf(told, TornLine.of(one.file(), one.bytes())));
+        boolean reopened = line.kind().equals("opened")
+                && !line.fields().path("why").asText().equals("rotation");
+        judgeTorn(new AuditHead(Math.max(0, line.head().seq() - 1), line.prev()), reopened);
+        // Before the first line, retention may have removed the file.
+        if (tells && !fits && last != null) {
             found("it reports a partly written line in " + told.path("file").asText()
                     + ", but that line is missing or was changed");
         }
-        torn = Optional.empty();
+    }
+
+    /**
+     * Judges the torn lines that nothing describes.
+     *
+     * @param interrupted whether the writing can have been interrupted here
+     */
+    private void judgeTorn(AuditHead before, boolean interrupted) {
+        for (Fragment fragment : torn) {
+            if (!interrupted || !fragment.follows(before)) {
+                findings(fragment.at("the file ends in the middle of this line"));
+            } else if (gaps.size() < MAX_FINDINGS) {
+                gaps.add(fragment.at("this line was not written completely, as after a crash or a full disk"));
+            }
+        }
+        torn.clear();
     }
 
     private static boolean isOf(JsonNode told, TornLine found) {
@@ -184,19 +218,11 @@ public final class AuditVerification {
                 }
             }
             case "retired" -> {
-                String hash = fields.path("last_hash").asText();
-                long seq = fields.path("last_seq").asLong(-1);
-                if (seq >= 0 && hash.matches("[0-9a-f]{64}")) {
-                    retired = new AuditHead(seq, hash);
-                }
+                // It need not be the last such line: a crash can come between the line and the deletion.
+                startRetired |= fields.path("last_seq").asLong(-1) == start.seq()
+                        && fields.path("last_hash").asText().equals(start.hash());
             }
-            case "gap" ->
-                gap(
-                        fields.path("why").asText().equals("snapshot")
-                                ? "log entries " + fields.path("from_index").asLong() + " to "
-                                        + fields.path("to_index").asLong()
-                                        + " were received as a snapshot, without their decisions"
-                                : "up to " + fields.path("events").asLong() + " events before it were lost");
+            case "gap" -> gap(missing(fields));
             default -> {}
         }
         for (AuditHead head : heads) {
@@ -209,21 +235,26 @@ public final class AuditVerification {
         }
     }
 
+    private static String missing(JsonNode gap) {
+        return switch (gap.path("why").asText()) {
+            case "snapshot" ->
+                "log entries " + gap.path("from_index").asLong() + " to "
+                        + gap.path("to_index").asLong() + " were received as a snapshot, without their decisions";
+            case "low_space" -> "the member stopped recording here, because its disk was almost full";
+            default -> "up to " + gap.path("events").asLong() + " events before it were lost";
+        };
+    }
+
     private void end(List<AuditFile> files) {
         if (files.isEmpty()) {
             findings(new AuditFinding(directory.toString(), 0, "there is no audit file"));
             return;
         }
-        if (torn.isPresent()) {
-            findings(new AuditFinding(
-                    tornAt.file(),
-                    tornAt.line(),
-                    tornAt.what() + ": the file was truncated, or the member crashed and has not restarted"));
-        }
-        if (start.seq() > 0 && !start.equals(retired)) {
+        AuditHead end = head();
+        judgeTorn(end, true);
+        if (start.seq() > 0 && !startRetired) {
             findings(startFinding);
         }
-        AuditHead end = last == null ? AuditHead.NONE : last.head();
         for (AuditHead head : heads) {
             if (head.seq() > end.seq()) {
                 findings(new AuditFinding(

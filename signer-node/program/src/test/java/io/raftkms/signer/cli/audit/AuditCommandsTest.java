@@ -155,7 +155,7 @@ class AuditCommandsTest {
         AuditSettings settings = new AuditSettings(
                 true, directory.resolve("audit"), directory.resolve("anchor"), 1 << 20, 10, Optional.empty());
         AuditOwner owner = new AuditOwner("cluster-1", "a#0a0a0a0a0a0a0a0a", "test");
-        AuditLog log = AuditLog.listening(settings, owner, Clock.fixed(at, ZoneOffset.UTC));
+        AuditLog log = AuditLog.listening(settings, owner, Clock.fixed(at, ZoneOffset.UTC), () -> Long.MAX_VALUE);
         log.begin();
         return log;
     }
