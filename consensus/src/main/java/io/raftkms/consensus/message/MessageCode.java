@@ -151,6 +151,14 @@ public enum MessageCode implements ProblemCode {
             "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the height only from its replicated ledger.",
             "Remove state_hook. To set a minimum height, run `raftkms state init"
                     + " --chain-id CHAIN_ID --height` once."),
+    HOME_PATH_UNUSABLE(
+            1021,
+            ExitCode.CONFIGURATION,
+            "Unusable path for a home",
+            "The path of a member's home contains a comma or the characters `${`. The Raft library gives them a"
+                    + " special meaning, and would write the Raft log outside the home.",
+            "Use a directory whose path has neither. You can move a home that has never started. If the member has"
+                    + " already run from this path, replace the member."),
     GROUP_INVALID(
             1019,
             ExitCode.CONFIGURATION,

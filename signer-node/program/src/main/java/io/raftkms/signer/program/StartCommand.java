@@ -15,6 +15,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.daemon.Systemd;
 import io.raftkms.signer.daemon.member.RunningMember;
 import io.raftkms.signer.daemon.member.SpaceWait;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
@@ -65,6 +66,7 @@ public final class StartCommand extends BaseCommand {
     private int serve() throws MemberFaultException, KeyFaultException, InterruptedException {
         ConfigurationReading.Valid read = config.load();
         Configuration configuration = read.configuration();
+        HomePath.requireUsable(configuration.home());
         LogSetup.apply(configuration.log(), root.verbose());
         ConfigurationCheck.notices(read, environment)
                 .forEach(notice -> LOG.info(ConfigurationCheck.note(configuration.file(), notice)));

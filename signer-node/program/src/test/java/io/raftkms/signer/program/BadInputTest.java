@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -104,6 +105,28 @@ class BadInputTest {
         assertThat(run.err())
                 .doesNotContain("\tat ", "Exception", secret, othersSecret)
                 .contains(run.err().lines().count() > 3 ? "docs/reference/messages.md" : "To do: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "start -c a,b/raftkms.toml",
+                "init new,home",
+                "init ${user.name}",
+                "demo --keep new,home",
+                "cluster init --member a=h1 --member b=h2 --member c=h3 --out new,home"
+            })
+    @Timeout(value = 30, unit = TimeUnit.SECONDS)
+    void pathThatRatisWouldMisreadIsRefusedBeforeAnythingIsWritten(String command, @TempDir Path place)
+            throws IOException {
+        Home home = new Home(directory.resolve("own/a")).copyTo(place.resolve("a,b"));
+
+        CommandRun run = CommandRun.at(NOW, place, command.split(" "));
+
+        assertThat(run.err()).startsWith("RK-1021 ");
+        assertThat(run.exitCode()).isEqualTo(10);
+        assertThat(place.toFile().list()).containsExactly("a,b");
+        assertThat(home.path().resolve("data").toFile().list()).containsExactly("identity.json");
     }
 
     /** Faults of keys and TLS files that a start refuses; the check must find them before. */

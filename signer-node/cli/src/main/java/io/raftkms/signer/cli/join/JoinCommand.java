@@ -9,6 +9,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.sudo.Account;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.operator.homes.FirstMembers;
 import io.raftkms.signer.operator.homes.HomeInPlace;
 import io.raftkms.signer.operator.homes.HomeLayout;
@@ -109,6 +110,7 @@ public final class JoinCommand extends BaseCommand {
                 result.print(report, report::print);
             } else {
                 try (Invitation invitation = input.forMember()) {
+                    HomePath.requireUsable(home);
                     addKeys(invitation);
                     becomeOwner(home, ofService);
                     new HostJoin(invitation, home, environment, err())

@@ -12,6 +12,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.relay.RelayInitCommand;
 import io.raftkms.signer.config.SocketPath;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.lab.bench.BenchCommand.Progress;
 import io.raftkms.signer.lab.demo.DemoReport;
 import io.raftkms.signer.lab.demo.DemoRun;
@@ -131,6 +132,9 @@ public final class DemoCommand extends BaseCommand {
          * @param keep the directory that the operator chose; null for a temporary one
          */
         Path directory(Path keep) {
+            if (keep != null) {
+                HomePath.requireUsable(environment.path(keep));
+            }
             try {
                 Path base = keep == null
                         ? Files.createTempDirectory("raftkms-demo")

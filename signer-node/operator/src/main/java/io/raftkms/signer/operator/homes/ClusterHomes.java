@@ -11,6 +11,7 @@ import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.marks.origin.HomeOrigin;
 import io.raftkms.signer.operator.homes.NewConfiguration.Derived;
 import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
@@ -274,6 +275,9 @@ public final class ClusterHomes {
             Path directory,
             Contents contents)
             throws IOException {
+        if (!invited) {
+            HomePath.requireUsable(directory);
+        }
         CertificateAuthority authority =
                 CertificateAuthority.create(plan.clusterId(), clock, random, plan.caValidity());
         String fingerprint = authority.credential().fingerprint();

@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.SavedText;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.marks.origin.HomeOrigin;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.NewConfiguration.Derived;
@@ -73,6 +74,7 @@ public final class JoiningHome {
             SecureRandom random,
             Path directory)
             throws IOException {
+        HomePath.requireUsable(directory);
         // The file of the other member may be older than the present membership, so its number of voters is not
         // checked.
         ClusterSettings cluster = like.cluster().orElseThrow();

@@ -9,6 +9,7 @@ import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.home.ReusedKey;
 import io.raftkms.signer.marks.origin.SignedHeights;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
@@ -67,6 +68,7 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
      */
     public static SingleMember create(
             Environment environment, Path home, List<NewChain> chains, Consumer<Configuration> checkKept) {
+        HomePath.requireUsable(home);
         Path identity = home.resolve(HomeLayout.DATA).resolve("identity.json");
         if (Files.exists(identity)) {
             throw new CommandException(
