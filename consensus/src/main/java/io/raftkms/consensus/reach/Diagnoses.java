@@ -113,7 +113,7 @@ public final class Diagnoses {
                 : "check that the address of " + member + " is right";
         String open = "allow TCP from " + from + " to " + port + " on " + host + " in every firewall, and " + address;
         String start = "if " + is + "starting, wait. If " + is + "stopped, run systemctl start raftkms on " + host
-                + ". Otherwise, ";
+                + ". If the disk of " + host + " is full, free up space there. Otherwise, ";
         List<Remedy> starts = alike.stream()
                 .flatMap(one -> one.to().member().stream())
                 .distinct()

@@ -304,6 +304,9 @@ public final class ClusterView {
                 answers.put(one.id(), call.ask(member, one.id(), request, limit).handle((said, failure) -> {
                     if (failure == null) {
                         reach.heard(one.id());
+                        reach.reported(
+                                one.id(),
+                                Optional.ofNullable(said).map(MemberFacts::disk).map(MemberFacts.Disk::warning));
                     } else {
                         reach.callFailed(one.id(), CallFailure.of(failure));
                     }

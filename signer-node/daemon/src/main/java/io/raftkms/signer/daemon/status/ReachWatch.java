@@ -67,6 +67,7 @@ public final class ReachWatch {
     private final Map<Member, Episode> episodes = new HashMap<>();
     private final Map<MemberId, Long> heardNanos = new HashMap<>();
     private final Map<MemberId, String> failures = new HashMap<>();
+    private final Map<MemberId, String> diskWarnings = new HashMap<>();
     private OptionalLong raftStartedNanos = OptionalLong.empty();
 
     /** @param probe must return at once, and never fail */
@@ -102,6 +103,11 @@ public final class ReachWatch {
         heardNanos.put(member, nanoTime.getAsLong());
     }
 
+    /** Keeps the member's last warning about its disk, because a member whose disk is full cannot answer anymore. */
+    synchronized void reported(MemberId member, Optional<String> diskWarning) {
+        diskWarning.ifPresentOrElse(warning -> diskWarnings.put(member, warning), () -> diskWarnings.remove(member));
+    }
+
     synchronized void callFailed(MemberId member, String why) {
         failures.put(member, why);
     }
@@ -113,6 +119,7 @@ public final class ReachWatch {
         episodes.keySet().retainAll(symptoms.keySet());
         heardNanos.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
+        diskWarnings.keySet().retainAll(ids);
         symptoms.forEach((member, symptom) -> {
             Episode episode = episodes.get(member);
             if (episode == null || episode.symptom != symptom) {
@@ -148,7 +155,7 @@ public final class ReachWatch {
         List<ConnectionDiagnosis> ports = probed.stream()
                 .map(port -> port.stage() == ConnectionStage.LARGE_PACKETS_LOST && !episode.lostLargePackets
                         ? new ConnectionDiagnosis(port.from(), port.to(), ConnectionStage.STALLED, "")
-                        : port)
+                        : withLastDiskWarning(member, episode, port))
                 .toList();
         episode.lostLargePackets = probed.stream().anyMatch(port -> port.stage() == ConnectionStage.LARGE_PACKETS_LOST);
         boolean works = ports.stream().allMatch(ConnectionDiagnosis::connected);
@@ -168,6 +175,16 @@ public final class ReachWatch {
         }
         episode.logged = sentence;
         return Optional.of(sentence);
+    }
+
+    private ConnectionDiagnosis withLastDiskWarning(Member member, Episode episode, ConnectionDiagnosis port) {
+        String warning = diskWarnings.get(member.id());
+        return warning != null
+                        && episode.symptom == Symptom.NO_ANSWER
+                        && port.stage().looksClosed()
+                ? new ConnectionDiagnosis(
+                        port.from(), port.to(), port.stage(), "its last report about its disk was: " + warning)
+                : port;
     }
 
     /**

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,19 @@ class ReachWatchTest {
         shows(Symptom.NO_RAFT_CALL, ReachWatch.PAUSE.toSeconds() + 1);
 
         assertThat(troubles()).singleElement().matches(Trouble::repeated);
+    }
+
+    @Test
+    void stoppedMemberIsShownWithItsLastDiskWarning() {
+        result = CompletableFuture.completedFuture(ConnectionStage.REFUSED);
+        watch.reported(C.id(), Optional.of("only 3 MB"));
+        shows(Symptom.NO_ANSWER, 1);
+        assertThat(troubles().get(0).ports())
+                .allMatch(port -> String.valueOf(port.detail()).endsWith("only 3 MB"));
+
+        watch.reported(C.id(), Optional.empty());
+        shows(Symptom.NO_ANSWER, ReachWatch.PAUSE.toSeconds() + 1);
+        assertThat(troubles().get(0).ports()).allMatch(port -> "".equals(port.detail()));
     }
 
     @Test
