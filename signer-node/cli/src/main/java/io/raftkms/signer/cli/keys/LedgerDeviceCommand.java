@@ -30,7 +30,7 @@ public final class LedgerDeviceCommand extends CommandGroup {
             description = {
                 "Set the starting height on a Ledger device.",
                 "Stop the member first. The Ledger displays the height, and you confirm it with the buttons. After"
-                        + " that, the validator app on the Ledger signs nothing below this height."
+                        + " that, the validator app on the Ledger signs nothing below this height, until the app restarts."
             })
     static final class LedgerInitCommand extends BaseCommand {
         /** Somebody has to walk to the Ledger. */
@@ -77,7 +77,8 @@ public final class LedgerDeviceCommand extends CommandGroup {
             }
             result.print(
                     new Result(height, round),
-                    text -> text.println("the Ledger will not sign below height " + height + ", round " + round));
+                    text -> text.println("the Ledger will not sign below height " + height + ", round " + round
+                            + ", until its app restarts"));
             return 0;
         }
 

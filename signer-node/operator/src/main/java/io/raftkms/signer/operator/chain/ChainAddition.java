@@ -236,7 +236,9 @@ public record ChainAddition(
                     + ". Check that " + ConsensusAddress.of(given.publicKey()) + " is your validator's address.");
         }
         if (!exists && wanted.stopOnForeignSignature() && !settings.choosesStop()) {
-            notes.add("The key is paused if a block shows a second signer (stop_on_foreign_signature = true).");
+            notes.add(
+                    "The key is paused if the leader sees a second signer in a block (stop_on_foreign_signature = true)."
+                            + " This needs working RPC, and does not find every copy of the key.");
         }
         return new Step(before, wanted, added(chain, shown, notes, exists, known), given);
     }

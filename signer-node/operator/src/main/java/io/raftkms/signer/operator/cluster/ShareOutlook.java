@@ -100,7 +100,9 @@ final class ShareOutlook {
      */
     List<String> removedShare(String removed, KeyTable before) {
         return forEachKey((key, options) -> isUseless(removed, key, before)
-                ? List.of("Any share that " + removed + " had is now useless: no member keeps a matching share.")
+                ? List.of("Any share that " + removed
+                        + " had is now useless on its own: no member keeps a matching share."
+                        + " Enough old shares together, as in a backup, still reveal the key.")
                 : stillFits(removed, key, options));
     }
 
