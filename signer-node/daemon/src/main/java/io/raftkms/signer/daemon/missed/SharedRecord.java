@@ -121,6 +121,17 @@ final class SharedRecord {
         List<BlockPage> all = new ArrayList<>(own == null ? List.of() : own);
         for (MemberId other : others().toList()) {
             List<HeightRange> asked = List.of();
+            if (range.to() == HeightRange.ALL.to()) {
+                // After a rollback, the newest pages are below the end of this member's record, and so in no gap.
+                Optional<List<BlockPage>> newest = ask(
+                                other, new PeerCalls.AskedPages(chainId, List.of(range), 1, false))
+                        .join();
+                if (newest.isEmpty()) {
+                    unreachable.add(other.name());
+                    continue;
+                }
+                all.addAll(newest.get());
+            }
             for (int replies = 0; replies < MOST_REPLIES; replies++) {
                 List<HeightRange> gaps = doubtful(all, range);
                 if (gaps.isEmpty() || gaps.equals(asked)) {
@@ -182,7 +193,9 @@ final class SharedRecord {
             return blocks.get() < question.blocks() && bytes.get() < mostBytes;
         };
         try {
-            if (unstored.apply(question.chainId()).pages().stream().allMatch(reader)) {
+            if (unstored.apply(question.chainId()).pages().stream()
+                    .sorted(Comparator.comparingLong(BlockPage::from).reversed())
+                    .allMatch(reader)) {
                 files.read(question.chainId(), reader);
             }
             return new PeerCalls.Pages(found);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoredRecordTest {
     private static final String CHAIN = "../odd chain";
@@ -107,12 +108,13 @@ class StoredRecordTest {
                 .containsExactly(tuple(1L, ".X"), tuple(3L, "."));
     }
 
-    /** The chain went back from height 6 to 2, and this member lacks the first of the new pages. */
+    /** The chain went back from height 6 to 2, and has made so many pages since. This member lacks the first of them. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aMemberThatMissedARollbackGetsTheNewBlocksFromAnother(int lacking) {
+    @CsvSource({"1, 1, ..XX", "2, 1, ..XXXX", "2, 2, ..XXXX", "4, 1, ..XXXX...", "4, 3, ..XXXX..."})
+    void aMemberThatMissedARollbackGetsTheNewBlocksFromAnother(int made, int lacking, String marks) {
         List<BlockPage> pages = List.of(
-                page(1, "......", 6), page(3, "XX", 20), page(5, "XX", 30), page(7, "..", 40), page(9, ".", 50));
+                        page(1, "......", 6), page(3, "XX", 20), page(5, "XX", 30), page(7, "..", 40), page(9, ".", 50))
+                .subList(0, 1 + made);
         files(0).append(pages.get(0));
         pages.stream().skip(1 + lacking).forEach(files(0)::append);
         FakeMember fake = new FakeMember();
@@ -127,7 +129,8 @@ class StoredRecordTest {
                 .collect(CHAIN, HeightRange.ALL)
                 .record();
 
-        assertThat(record.pages()).extracting(BlockPage::marks).containsExactly("..", "XX", "XX", "..", ".");
+        assertThat(String.join("", record.pages().stream().map(BlockPage::marks).toList()))
+                .isEqualTo(marks);
     }
 
     @Test
@@ -147,10 +150,12 @@ class StoredRecordTest {
 
     private static byte[] answer(List<BlockPage> pages, byte[] request) {
         String json = new String(request, StandardCharsets.UTF_8).split(" ", 2)[1];
-        List<HeightRange> asked = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), PeerCalls.AskedPages.class)
-                .heights();
-        return AdminJson.bytes(new PeerCalls.Pages(
-                pages.stream().filter(page -> page.touches(asked)).toList()));
+        PeerCalls.AskedPages asked = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), PeerCalls.AskedPages.class);
+        return AdminJson.bytes(new PeerCalls.Pages(pages.stream()
+                .filter(page -> page.touches(asked.heights()))
+                .sorted(Comparator.comparingLong(BlockPage::timeMs).reversed())
+                .limit(asked.blocks())
+                .toList()));
     }
 
     private PageFiles files(int day) {
