@@ -51,7 +51,7 @@ final class BlockHistory {
         boolean lowered = now.entrySet().stream()
                 .anyMatch(key -> !key.getValue().equals(lowerings.getOrDefault(key.getKey(), key.getValue())));
         if (now.isEmpty() || lowered) {
-            marks.clear();
+            forget();
         }
         lowerings = now;
         sealed = keys.stream().filter(KeyState::sealed).toList();
@@ -73,7 +73,7 @@ final class BlockHistory {
         }
         ReadBlock block = ReadBlock.of(commit, ofKeys);
         if (!marks.isEmpty() && replacesMarks(commit)) {
-            marks.clear();
+            forget();
         }
         marks.put(commit.height(), block.mark());
         highestTime = commit.height() == marks.lastKey() ? commit.time() : highestTime;
@@ -83,6 +83,12 @@ final class BlockHistory {
         if (untaken.size() > BlockStrip.LENGTH) {
             untaken.removeFirst();
         }
+    }
+
+    /** Blocks from the end of an earlier term may still be untaken. The recorder reads again what it lacks. */
+    private void forget() {
+        marks.clear();
+        untaken.clear();
     }
 
     /** Whether the higher blocks were those of a chain that was rolled back, or of a node that was wrong. */

@@ -105,10 +105,10 @@ final class ChainRecorder {
     private boolean searched;
     /** The last height that was recorded before the latest rollback. */
     private long abandonedTo;
-    /** Earlier requests were for the blocks that a rollback has discarded. */
-    private long rolledBackMs = Long.MIN_VALUE;
-    /** This member's clock minus the chain's, when the newest block was read. */
-    private long readOffsetMs;
+    /** By the chain's clock. Earlier requests were for the blocks that a rollback has discarded. */
+    private OptionalLong rolledBackMs = OptionalLong.empty();
+    /** This member's clock minus the chain's. A block can be read late, so the smallest difference counts. */
+    private long readOffsetMs = Long.MAX_VALUE;
 
     private long missedInARow;
     private boolean wasSyncing;
@@ -186,7 +186,7 @@ final class ChainRecorder {
             ahead.clear();
             searched = false;
         }
-        readOffsetMs = nowMs.getAsLong() - block.timeMs();
+        readOffsetMs = Math.min(readOffsetMs, nowMs.getAsLong() - block.timeMs());
         pace.read(block, nowMs.getAsLong());
         ahead.put(block.height(), block);
         next = Math.max(next, block.height() - MOST_BEHIND);
@@ -268,7 +268,7 @@ final class ChainRecorder {
             retry.reset();
             if (next <= taken.height()) {
                 abandonedTo = taken.height();
-                rolledBackMs = readOffsetMs + (taken.timeMs() + block.timeMs()) / 2;
+                rolledBackMs = OptionalLong.of((taken.timeMs() + block.timeMs()) / 2);
             }
             ReadBlock before =
                     pending.isEmpty() ? earlier.peekLast() : pending.getLast().block();
@@ -315,7 +315,8 @@ final class ChainRecorder {
         }
         long from =
                 Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height();
-        MissEvidence evidence = new MissEvidence(around.observe(from), rolledBackMs);
+        long sinceMs = rolledBackMs.isPresent() ? rolledBackMs.getAsLong() + readOffsetMs : Long.MIN_VALUE;
+        MissEvidence evidence = new MissEvidence(around.observe(from), sinceMs);
         askedMs = nowMs.getAsLong();
         pace.learn(List.copyOf(earlier), known, evidence.requests());
         MissJudge judge = new MissJudge(

@@ -132,11 +132,12 @@ class RolledBackChainTest {
         chain.member.commit(
                 new Command.Raise(chain.keyId, new Enrolment.Floor(HeightRoundStep.endOf(9999), Optional.empty())));
         lookAt(TOP + 2);
+        assertThat(chain.takeBlocks()).extracting(ReadBlock::height).containsExactly(TOP, TOP + 1);
         lower(TOP + 1);
         lookAt(TOP + 2);
         lookAt(TOP + 3);
 
-        assertThat(chain.takeBlocks()).extracting(ReadBlock::height).containsExactly(TOP, TOP + 1, TOP + 2);
+        assertThat(chain.takeBlocks()).extracting(ReadBlock::height).containsExactly(TOP + 2);
         assertThat(chain.commits("in_time")).isEqualTo(TOP - FIRST);
     }
 

@@ -1,15 +1,20 @@
 package io.raftkms.signer.daemon.missed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.Observations.Asked;
 import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.daemon.chain.ReadBlock;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +33,7 @@ class RollbackTest implements ChainRecorder.Surroundings {
 
     private final TreeMap<Long, ReadBlock> chain = new TreeMap<>();
     private final List<BlockPage> stored = new ArrayList<>();
+    private final List<Asked> requests = new ArrayList<>();
     private long nowMs = 1_000_000;
     private ChainRecorder recorder = newRecorder();
     private int reads;
@@ -63,6 +69,22 @@ class RollbackTest implements ChainRecorder.Surroundings {
         assertThat(week().stream().mapToLong(Stretch::voted).sum()).isEqualTo(END);
     }
 
+    /** A member that leads again is first offered the last block of its earlier term. */
+    @Test
+    void theCauseComesFromTheRequestsAfterTheRollback() throws InterruptedException {
+        chain.tailMap(100L, false).clear();
+        grow(140, BlockMark.MISSED, false);
+        recorder = newRecorder();
+        recorder.advance(List.of(chain.get(105L)), false);
+        grow(TOP, BlockMark.MISSED, true);
+        grow(END, BlockMark.SIGNED, true);
+        idle();
+
+        assertThat(latest().rows(new HeightRange(1, END)))
+                .extracting(Miss::from, Miss::to, Miss::code)
+                .containsExactly(tuple(101L, TOP, ReasonCode.HEIGHT_REGRESSION.word()));
+    }
+
     @Test
     void aPrunedBlockDoesNotStopTheSearch() throws InterruptedException {
         chain.tailMap(100L, false).clear();
@@ -90,8 +112,25 @@ class RollbackTest implements ChainRecorder.Surroundings {
     private void grow(long to, BlockMark mark, boolean watched) throws InterruptedException {
         for (long height = chain.size() + 1; height <= to; height++) {
             nowMs += 1000;
-            Optional<KeyId> absent = Optional.of(MissWorld.KEY).filter(key -> !mark.hasVote());
+            Optional<KeyId> absent = Optional.of(MissWorld.KEY).filter(own -> !mark.hasVote());
             chain.put(height, new ReadBlock(height, 0, BlockId.NIL, mark, absent, nowMs, 4, 0, "P"));
+            String code = mark.hasVote() ? null : ReasonCode.HEIGHT_REGRESSION.word();
+            int key = RequestJournal.tag(MissWorld.KEY.publicKey());
+            requests.add(new Asked(
+                    nowMs,
+                    "member a",
+                    key,
+                    height,
+                    0,
+                    Step.PRECOMMIT,
+                    0,
+                    "node",
+                    null,
+                    1,
+                    nowMs,
+                    1,
+                    code,
+                    code != null));
             recorder.advance(watched ? List.of(chain.get(height)) : List.of(), false);
         }
     }
@@ -132,7 +171,7 @@ class RollbackTest implements ChainRecorder.Surroundings {
     @Override
     public ReadBlock read(long height) throws IOException {
         reads++;
-        if (height < earliest || failingReads-- > 0) {
+        if (height < earliest || !chain.containsKey(height) || failingReads-- > 0) {
             throw new IOException("no block");
         }
         return chain.get(height);
@@ -145,7 +184,7 @@ class RollbackTest implements ChainRecorder.Surroundings {
 
     @Override
     public List<Observations> observe(long fromHeight) {
-        return List.of(Observations.NONE);
+        return List.of(new Observations("member a", nowMs, 0, List.of(), List.of(), List.copyOf(requests), List.of()));
     }
 
     @Override
