@@ -3,13 +3,14 @@ package io.raftkms.signer.admin.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.util.OptionalLong;
 
 /**
  * The result of a command that moves a mark.
  *
  * @param binding after a lowering: how many reservations above the mark are still binding
  * @param lastRepeatedHeight before a lowering: the greatest height that the key may then sign twice, or 0 if the ledger
- *     knows of none. Otherwise, and from older releases, null and absent from the JSON
+ *     knows of none. If that is unknown, and for other commands, null and absent from the JSON
  */
 public record MarkReport(
         String chainId,
@@ -24,7 +25,8 @@ public record MarkReport(
                 key.chainId(), key.publicKey().hex(), LedgerReport.Mark.of(mark), binding, already, null, null);
     }
 
-    public MarkReport repeatingUpTo(long height) {
-        return new MarkReport(chainId, publicKey, mark, binding, already, note, height);
+    public MarkReport repeatingUpTo(OptionalLong height) {
+        return new MarkReport(
+                chainId, publicKey, mark, binding, already, note, height.isPresent() ? height.getAsLong() : null);
     }
 }

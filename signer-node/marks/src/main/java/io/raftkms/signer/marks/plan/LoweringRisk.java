@@ -7,19 +7,21 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the heights that a key may sign twice after its mark is lowered. Only a lowering that forgets the reservations has
- * such heights, because the ledger refuses any other lowering below its complete record.
+ * Finds the heights that a key may sign twice after its mark is lowered. Such heights come only from forgetting the
+ * reservations, now or earlier, because the ledger refuses any other lowering below its complete record.
  *
  * <table>
  * <caption>The positions up to which the key may have signed</caption>
  * <tr><td>the highest reservation<td>this cluster
  * <tr><td>the first mark and a seal<td>the signer before this cluster, or this cluster before the seal
- * <tr><td>the mark, unless it is a raise to a typed height above this cluster's signatures<td>a signer's state file, or a
- *     takeover
+ * <tr><td>the mark, unless it is a raise to a typed height above this cluster's signatures<td>a signer's state file, a
+ *     takeover, or the alarm for a second signer
  * <tr><td>the last lowering that forgot reservations<td>this cluster, before that lowering
  * </table>
  */
@@ -27,31 +29,44 @@ import org.jspecify.annotations.NullMarked;
 public final class LoweringRisk {
     private LoweringRisk() {}
 
-    /** The greatest height that the key may sign twice after this lowering; 0 if the ledger knows of none. */
-    public static long lastRepeatedHeight(KeyState key, Command.Lower lowering) {
-        if (!lowering.forgetRecent()) {
-            return 0;
-        }
+    /**
+     * The greatest height that the key may sign twice after this lowering.
+     *
+     * @return 0 if there is none, unless another signer has used the key; empty if an earlier lowering may have forgotten it
+     */
+    public static OptionalLong lastRepeatedHeight(KeyState key, Command.Lower lowering) {
+        Optional<Lowering> earlier = key.lowering().filter(Lowering::forgotRecent);
+        OptionalLong known = Stream.concat(
+                        lowering.forgetRecent() ? signed(key) : Stream.empty(),
+                        earlier.stream().map(LoweringRisk::lastForgotten))
+                .filter(signed -> signed.compareTo(lowering.to()) > 0)
+                .mapToLong(HeightRoundStep::height)
+                .max();
+        // The signatures that were forgotten with a typed mark ended anywhere below that mark.
+        boolean mayHaveForgotten = earlier.filter(last -> last.from().endsHeight()
+                        && key.reservations().isEmpty()
+                        && last.from().compareTo(lowering.to()) > 0)
+                .isPresent();
+        return known.isPresent() || mayHaveForgotten ? known : OptionalLong.of(0);
+    }
+
+    private static Stream<HeightRoundStep> signed(KeyState key) {
         boolean hadOtherSigner =
                 key.enrolment() instanceof Enrolment.Floor || key.seal().isPresent();
-        boolean markIsSigned = !key.mark().endsHeight()
-                || (hadOtherSigner && key.reservations().isEmpty());
+        boolean signedHere = key.reservations().stream()
+                .anyMatch(one -> !one.at().equals(key.enrolment().mark()));
+        boolean markIsSigned =
+                !key.mark().endsHeight() || key.pausedForSecondSigner() || (hadOtherSigner && !signedHere);
         return Stream.of(
                         key.reservations().stream().map(Reservation::at),
                         Stream.of(key.enrolment())
                                 .filter(Enrolment.Floor.class::isInstance)
                                 .map(Enrolment::mark),
                         key.seal().stream().map(Seal::at),
-                        Stream.of(key.mark()).filter(mark -> markIsSigned),
-                        key.lowering().stream().filter(Lowering::forgotRecent).map(LoweringRisk::lastForgotten))
-                .flatMap(positions -> positions)
-                .filter(signed -> signed.compareTo(lowering.to()) > 0)
-                .mapToLong(HeightRoundStep::height)
-                .max()
-                .orElse(0);
+                        Stream.of(key.mark()).filter(mark -> markIsSigned))
+                .flatMap(positions -> positions);
     }
 
-    /** A mark at the end of a height was typed, so the signatures before it are only known to reach the lowered mark. */
     private static HeightRoundStep lastForgotten(Lowering earlier) {
         return earlier.from().endsHeight() ? earlier.to() : earlier.from();
     }

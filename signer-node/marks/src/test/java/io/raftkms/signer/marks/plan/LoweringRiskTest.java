@@ -8,15 +8,19 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Which heights a lowering opens for a second signature. */
 class LoweringRiskTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final ByteString BYTES = ByteString.fromHex("01");
     private static final KeyState NEW = KeyState.enrolled(KEY, new Enrolment.NewChain(1));
 
     @Test
@@ -39,7 +43,9 @@ class LoweringRiskTest {
     void reservationsThatStayBindingRepeatNothing() {
         Command.Lower keeping = new Command.Lower(KEY, HeightRoundStep.endOf(499), false, "test");
 
-        assertThat(LoweringRisk.lastRepeatedHeight(signedUpTo(500), keeping)).isZero();
+        assertThat(LoweringRisk.lastRepeatedHeight(signedUpTo(500), keeping)).hasValue(0);
+        assertThat(LoweringRisk.lastRepeatedHeight(lowered(signedUpTo(500), 440).reserved(vote(510)), keeping))
+                .hasValue(500);
     }
 
     @Test
@@ -55,21 +61,39 @@ class LoweringRiskTest {
     }
 
     @Test
+    void heightsThatTheChainHasShownCount() {
+        KeyState imported = KeyState.enrolled(KEY, new Enrolment.Floor(precommit(500), Optional.of(BYTES)));
+        KeyState alarmed = raised(signedUpTo(500), 600).with(Optional.of(new Pause(OptionalLong.empty(), true, false)));
+
+        assertThat(repeated(imported.confirmed(600), 550)).isEqualTo(600);
+        assertThat(repeated(alarmed, 550)).isEqualTo(600);
+    }
+
+    @Test
     void heightsThatAnEarlierLoweringForgotCount() {
         assertThat(repeated(lowered(signedUpTo(500), 440), 430)).isEqualTo(500);
 
         KeyState undone = lowered(raised(signedUpTo(500), 5000), 500);
         assertThat(repeated(undone, 430)).isEqualTo(500);
-        assertThat(repeated(raised(undone, 6000), 500)).isZero();
+        assertThat(repeated(raised(undone.reserved(vote(501)), 6000), 501)).isZero();
+        assertThat(LoweringRisk.lastRepeatedHeight(raised(undone, 6000), forgetting(500)))
+                .isEmpty();
     }
 
     private static long repeated(KeyState key, long height) {
-        return LoweringRisk.lastRepeatedHeight(
-                key, new Command.Lower(KEY, HeightRoundStep.endOf(height), true, "test"));
+        return LoweringRisk.lastRepeatedHeight(key, forgetting(height)).orElseThrow();
+    }
+
+    private static Command.Lower forgetting(long height) {
+        return new Command.Lower(KEY, HeightRoundStep.endOf(height), true, "test");
+    }
+
+    private static Reservation vote(long height) {
+        return new Reservation(precommit(height), BYTES);
     }
 
     private static KeyState signedUpTo(long height) {
-        return NEW.reserved(new Reservation(precommit(height), ByteString.fromHex("01")));
+        return NEW.reserved(vote(height));
     }
 
     private static KeyState raised(KeyState key, long height) {

@@ -83,7 +83,7 @@ final class LoweringDialog {
     private String risk() {
         long first = checked.mark().position().nextHeight();
         Long last = checked.lastRepeatedHeight();
-        if (!forgets) {
+        if (!forgets && Objects.equals(last, 0L)) {
             return "The cluster remembers its signatures above the new mark, and refuses votes that conflict with them.";
         }
         if (last == null) {
