@@ -311,12 +311,15 @@ public record NextStep(
                 + slashed;
     }
 
-    /** Whether the mark is a height that an operator gave and the chain never confirmed, and no signature was forgotten. */
+    /**
+     * Whether the mark is a typed height above this cluster's own signatures, none of which was forgotten. A single
+     * reservation can come from the old signer's state file. RPC also confirms a mark above the chain, so that says nothing.
+     */
     private boolean isOnlyRaised() {
         boolean forgot = key.lowering() != null
                 && key.lowering().forgotRecent()
                 && key.lowering().from().height() > key.reservedHeight();
-        return key.mark().position().endsHeight() && key.unconfirmed() != null && !recovered && !forgot;
+        return key.mark().position().endsHeight() && key.reservations() > 1 && !recovered && !forgot;
     }
 
     private static String heights(long first, long last) {

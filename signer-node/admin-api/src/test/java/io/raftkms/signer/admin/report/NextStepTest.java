@@ -103,7 +103,8 @@ class NextStepTest {
                     rpc rolledback unconfirmed       | true
                     halted rolledback                | true
                     rolledback                       | true
-                    rpc signed                       | true
+                    rpc signed                       | false
+                    rpc imported                     | true
                     rpc unconfirmed                  | true
                     rpc signed unconfirmed recovered | true
                     """)
@@ -168,7 +169,7 @@ class NextStepTest {
                 "AB",
                 "floor",
                 LedgerReport.Mark.of(mark),
-                facts.contains("signed") ? 3 : 0,
+                facts.contains("signed") ? 3 : facts.contains("imported") ? 1 : 0,
                 "enrolled",
                 null,
                 null,
@@ -179,7 +180,7 @@ class NextStepTest {
                 flag.apply("recovering"),
                 facts.contains("rolledback")
                         ? Long.valueOf(NEWEST + 60)
-                        : facts.contains("signed") ? Long.valueOf(NEWEST - 5) : null);
+                        : facts.matches(".*(signed|imported).*") ? Long.valueOf(NEWEST - 5) : null);
         Situation situation = new Situation(
                         "one",
                         "a.toml",
