@@ -67,6 +67,8 @@ public final class LogDirectory {
     public void endTruncation(long index) throws IOException {
         Optional<RaftFiles.Segment> last = files.segments().stream().reduce((earlier, later) -> later);
         if (last.isPresent() && last.get().end().orElse(index) >= index) {
+            // Ratis's error is not known here. If the disk is full, writing the record again fails with that cause.
+            beginTruncation(index);
             throw new IOException("cannot truncate " + last.get().file() + " at entry " + index);
         }
         force();

@@ -286,9 +286,12 @@ final class DiskSweep {
             if (!exit.member.equals(VICTIM) || fault == Fault.DELAY) {
                 throw exit;
             }
-            assertThat(exit.fault == MessageCode.DISK_FULL)
-                    .as("whether the exit counts as a full disk: %s", exit.getMessage())
-                    .isEqualTo(fault == Fault.FULL_DISK);
+            if (fault == Fault.FULL_DISK) {
+                // Ratis hides why the installation of a snapshot has failed. That exit allows a restart too.
+                assertThat(exit.fault).as(exit.getMessage()).isIn(MessageCode.DISK_FULL, MessageCode.RAFT_CLOSED);
+            } else {
+                assertThat(exit.fault).as(exit.getMessage()).isNotEqualTo(MessageCode.DISK_FULL);
+            }
             count("exited with " + exit.fault);
             return exit.left;
         }

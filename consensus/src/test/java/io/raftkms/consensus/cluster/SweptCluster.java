@@ -88,7 +88,6 @@ final class SweptCluster {
     private final DiskSteps steps;
     private final List<MemberSettings.Member> members = new ArrayList<>();
     private final Map<MemberId, MemberSettings.Tls> certificates = new HashMap<>();
-    private final AtomicLong height = new AtomicLong(1000);
 
     /** @param watched the directory below which the fault library reports each call */
     SweptCluster(Path watched, DiskSteps steps) throws IOException {
@@ -174,6 +173,7 @@ final class SweptCluster {
         private final List<String> names;
         private final Map<String, SweptMember> running = new ConcurrentHashMap<>();
         private volatile long committed;
+        private final AtomicLong height = new AtomicLong();
         private volatile @Nullable Exit exit;
 
         private Run(State initial, RatisTuning tuning, List<String> names) throws IOException {
@@ -265,8 +265,10 @@ final class SweptCluster {
             }
         }
 
+        /** The heights follow the log. A height beyond the jump limit would be refused, and never reach the watermark. */
         Command nextVote() {
-            return RaftCluster.reservation(Ask.prevote(height.incrementAndGet(), 0, 'A'));
+            long next = height.updateAndGet(last -> Math.max(last, committed) + 1);
+            return RaftCluster.reservation(Ask.prevote(next, 0, 'A'));
         }
 
         void commitVotes(int count) {
