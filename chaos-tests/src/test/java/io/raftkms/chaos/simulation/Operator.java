@@ -358,6 +358,7 @@ final class Operator {
                 yield Optional.of("yes");
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
+            case NO_STATE_FILE -> Optional.of("");
             case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.closedHeight()));
             case HALTED_HEIGHT -> {
                 confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
@@ -397,7 +398,8 @@ final class Operator {
     }
 
     private Facts facts(ChainProbe probe) {
-        Holders holders = new Holders(Optional.empty(), Optional.empty(), List.of(), world.nodes.refusedHeights());
+        Holders holders =
+                new Holders(Optional.empty(), Optional.empty(), List.of(), world.nodes.refusedHeights(), List.of());
         return new Facts(
                 world.leader.ledger,
                 () -> world.leader.firstMarks,

@@ -65,8 +65,8 @@ final class Submissions {
             for (boolean sameProcess : List.of(true, false)) {
                 leader.ledger = interrupted;
                 Plan again = carryOut(command.next(sameProcess), command, untilDone, sameProcess, MOST_ENTRIES);
-                if (name.equals("state init") && cut < total && leader.is(KeyState::paused)) {
-                    // The repeated command warns of this pause, and advises the resumption.
+                if (List.of("state init", "take-over").contains(name) && cut < total && leader.is(KeyState::paused)) {
+                    // The repeated command reports this pause, and advises the resumption.
                     leader.submit(new Command.Resume(new KeySelection.One(world.fixtures.key)));
                 }
                 Optional<MessageCode> code = failure(again).map(Failure::code);

@@ -10,6 +10,8 @@ package io.raftkms.signer.admin.api;
  * @param handedOverTo the cluster for which {@code cluster grow} wrote the file; null for any other file, and from
  *     members of older versions
  * @param chainHeight instead of a file: the height of the chain, which becomes a floor that only RPC can confirm
+ * @param nodeConfirms with {@code chainHeight}: whether the node's requests can confirm the floor too. An older leader ignores
+ *     this, and so is stricter
  */
 public record ImportRequest(
         String chainId,
@@ -19,8 +21,8 @@ public record ImportRequest(
         boolean raise,
         boolean neverUsedElsewhere,
         String handedOverTo,
-        Long chainHeight) {
-
+        Long chainHeight,
+        boolean nodeConfirms) {
     /** With a file. */
     public ImportRequest(
             String chainId,
@@ -30,11 +32,11 @@ public record ImportRequest(
             boolean raise,
             boolean neverUsedElsewhere,
             String handedOverTo) {
-        this(chainId, publicKey, file, dryRun, raise, neverUsedElsewhere, handedOverTo, null);
+        this(chainId, publicKey, file, dryRun, raise, neverUsedElsewhere, handedOverTo, null, false);
     }
 
     /** For a take-over without a state file. */
-    public static ImportRequest withoutFile(String chainId, String publicKey, long chainHeight, boolean dryRun) {
-        return new ImportRequest(chainId, publicKey, null, dryRun, false, false, null, chainHeight);
+    public static ImportRequest withoutFile(String chainId, String publicKey, long chainHeight, boolean nodeConfirms) {
+        return new ImportRequest(chainId, publicKey, null, false, false, false, null, chainHeight, nodeConfirms);
     }
 }

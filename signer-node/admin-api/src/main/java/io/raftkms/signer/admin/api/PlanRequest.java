@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -90,10 +91,15 @@ public record PlanRequest(
         return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of());
     }
 
+    public PlanRequest stating(Set<Statement> statements) {
+        List<String> all = Stream.concat(
+                        stated.stream(), statements.stream().sorted().map(Statement::name))
+                .toList();
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies);
+    }
+
     public PlanRequest statingIf(boolean given, Statement statement) {
-        List<String> all =
-                Stream.concat(stated.stream(), Stream.of(statement.name())).toList();
-        return given ? new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies) : this;
+        return given ? stating(Set.of(statement)) : this;
     }
 
     /** @param authorities PEM texts of further CAs */

@@ -9,6 +9,11 @@ public enum Statement {
      * #OLD_SIGNER_STOPPED}, and any other reply as if nothing had been asked.
      */
     ALREADY_STOPPED,
+    /**
+     * The old signer's state file is not available, although RPC cannot confirm a mark now. The key is then enrolled at the
+     * operator's height, and signs nothing yet. The reply {@link #LOST} makes this statement, and any other reply declines it.
+     */
+    NO_STATE_FILE,
     /** New blocks must be watched first. The reply says that the watch has found no signature of the key. */
     WATCH_BLOCKS,
     /** The chain is at the height that RPC shows. */
@@ -30,4 +35,7 @@ public enum Statement {
 
     /** What an operator types to confirm that the previous signer is stopped. */
     public static final String STOPPED = "stopped";
+
+    /** What an operator types to go on without the old signer's state file. */
+    public static final String LOST = "lost";
 }

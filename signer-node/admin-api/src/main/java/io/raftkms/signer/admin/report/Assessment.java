@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -120,6 +121,13 @@ public final class Assessment {
                 .filter(member -> !member.facts().keys().isEmpty())
                 .count();
         return 2L * chain.holders().size() > able && (!signsElsewhere || chain.nodeAsks());
+    }
+
+    /** The height at which a chain seems to wait for a vote that was refused; empty if nothing shows that. */
+    public OptionalLong waitsAt(String chainId) {
+        return judge(chainId)
+                .map(judge -> new RequestTroubles(report, judge.evidence()).waitsAt())
+                .orElse(OptionalLong.empty());
     }
 
     /** How many nodes of a chain are down or behind while another one signs. */

@@ -11,8 +11,14 @@ import java.util.Optional;
  * @param unreachable why nothing would dial the node
  * @param notes what else the operator should know before a takeover
  * @param refusedHeights the heights at which connected nodes were last refused
+ * @param waitingHeights those of the refused heights after which the node has been silent, as on a halted chain
  */
 public record Holders(
-        Optional<Failure> unusable, Optional<Failure> unreachable, List<String> notes, List<Long> refusedHeights) {
-    public static final Holders READY = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of());
+        Optional<Failure> unusable,
+        Optional<Failure> unreachable,
+        List<String> notes,
+        List<Long> refusedHeights,
+        List<Long> waitingHeights) {
+    public static final Holders READY =
+            new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of());
 }

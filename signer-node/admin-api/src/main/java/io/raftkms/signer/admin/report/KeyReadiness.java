@@ -6,11 +6,10 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.network.Network;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.ValidatorSettings;
-import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,12 @@ public final class KeyReadiness {
         if (unreachable.isEmpty()) {
             absentRelays().forEach(name -> notes.add("warning: relay " + name + " is not connected"));
         }
-        return new Holders(unverifiedThreshold().or(this::unusable), unreachable, notes, refusedHeights());
+        return new Holders(
+                unverifiedThreshold().or(this::unusable),
+                unreachable,
+                notes,
+                refusedHeights(0),
+                refusedHeights(RequestTroubles.HALTED_MS));
     }
 
     /** Why the members cannot sign. A member that does not answer is only one of the {@link #notes}. */
@@ -167,14 +171,13 @@ public final class KeyReadiness {
         return relays().stream().filter(name -> !connected.contains(name)).toList();
     }
 
-    private List<Long> refusedHeights() {
+    private List<Long> refusedHeights(long silentMs) {
         return links().filter(HeldLink::admitted)
-                .map(HeldLink::link)
-                .filter(link -> link.answers() != null
-                        && link.answers().refused()
-                        && link.answers().failures() > 0)
-                .flatMap(link -> PositionText.read(link.lastAsked()).stream())
-                .map(HeightRoundStep::height)
+                // An enrollment ends the cause of a refusal, but the node does not repeat its request.
+                .filter(link -> link.link().resolvedMs() != null
+                        || link.unsigned().filter(UnsignedRequests::refused).isPresent())
+                .filter(link -> link.unsignedMs().orElseThrow() >= silentMs)
+                .flatMap(link -> link.askedHeight().stream())
                 .distinct()
                 .toList();
     }

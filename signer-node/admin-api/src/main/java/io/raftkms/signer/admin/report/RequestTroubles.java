@@ -183,15 +183,26 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
                 });
     }
 
-    /** The height at which the chain waits, as far as RPC or the node's silence shows it. */
+    /** Present if the chain seems to wait for a vote that got no signature, even if the cause has ended since. */
+    OptionalLong waitsAt() {
+        return chain.lastUnsigned()
+                .filter(HeldLink::admitted)
+                .map(link -> haltedAt(link.askedHeight(), link.unsignedMs().orElseThrow()))
+                .orElse(OptionalLong.empty());
+    }
+
     private OptionalLong haltedAt(UnsignedRequests request) {
-        Optional<Long> asked = request.request().asked().map(HeightRoundStep::height);
+        return haltedAt(request.request().asked().map(HeightRoundStep::height), request.agoMs());
+    }
+
+    /** The height at which the chain waits, as far as RPC or the node's silence after a request shows it. */
+    private OptionalLong haltedAt(Optional<Long> asked, long agoMs) {
         Optional<Long> halted;
         if (chain.observed().map(ChainObservation::halted).isPresent()) {
             // A node that is behind, or on a fork, does not ask for the height at which the chain waits.
             halted = chain.haltedAt().filter(height -> asked.equals(Optional.of(height)));
         } else {
-            halted = asked.filter(height -> chain.nodeAsks() && request.agoMs() >= HALTED_MS);
+            halted = asked.filter(height -> chain.nodeAsks() && agoMs >= HALTED_MS);
         }
         return halted.map(OptionalLong::of).orElseGet(OptionalLong::empty);
     }

@@ -1,8 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
@@ -10,18 +8,17 @@ import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.TakeOver;
-import io.raftkms.signer.operator.config.ConfigurationCheck;
+import io.raftkms.signer.operator.chain.TakeOverOptions;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.state.StateImport;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,10 +33,10 @@ import picocli.CommandLine.Spec;
             "Start signing for a chain that you have prepared with `chain add`"
                     + " or in raftkms.toml. The command shows"
                     + " its progress until your validator's vote appears in a block.",
-            "If the cluster can read the chain through RPC, you do not need your old signer's state file. A relay"
-                    + " provides RPC by default. To take over without a state file, start the command while the old"
-                    + " signer is still running. Stop that signer when the command tells you to. If the command is"
-                    + " interrupted, run it again. If RPC cannot be read then, the command takes the height from you."
+            "On a terminal, the command needs no options. It uses the state file of tmkms if the member's configuration"
+                    + " names one. Otherwise it asks for the chain's height, which RPC or the node's requests confirm."
+                    + " Stop the old signer when the command tells you to. If the chain then waits for this validator,"
+                    + " the command asks you to confirm that. If the command is interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -116,9 +113,9 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
         boolean withoutFile = stateFiles.isEmpty() && !newChain.given();
         require(stateFiles.isEmpty() || !newChain.given(), "give --state or --new-chain, not both");
         require(
-                !stateFiles.isEmpty() || !chainWaits.given(),
-                "--chain-waits needs --state: only the old signer's state file shows what the key"
-                        + " has signed at the halted height");
+                !stateFiles.isEmpty() || height != null || !chainWaits.given(),
+                "--chain-waits needs --state, because the old signer's state file shows what the key has signed at the"
+                        + " halted height. If that file is lost, give the chain's newest block with --height");
         require(height == null || withoutFile, "--height cannot be combined with --state or --new-chain");
         require(
                 height == null || height >= 1,
@@ -131,45 +128,30 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
     @Override
     protected TakeOver.Result run(ChainClient cluster) {
         Optional<Duration> limit = noWait ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
-        return new TakeOver(with(cluster), id, watch.addresses(), limit)
-                .carryOut(defined ->
-                        enrolment(cluster.connection().configuration().file(), defined));
+        return new TakeOver(with(cluster), id, options(), limit).carryOut();
     }
 
-    private TakeOver.Enrolment enrolment(Path own, Optional<ChainDefinition> defined) {
-        List<Path> paths = stateFiles.stream().map(environment::path).toList();
-        Optional<StateImport> files = paths.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new StateImport(
-                        environment,
-                        ConfigurationCheck.valid(own, ConfigurationFile.read(own)),
-                        id,
-                        paths,
-                        watch::watch));
-        PlanRequest.Wanted wanted = files.map(given -> given.wanted(true))
-                .orElseGet(() -> newChain.given()
-                        ? PlanRequest.Wanted.newChain(newChain.first())
-                        : PlanRequest.Wanted.fromChain(height));
-        String key = publicKey == null
-                ? defined.map(ChainDefinition::publicKey).orElse(null)
-                : PublicKeyArgument.toChoose(command, publicKey);
-        PlanRequest request = PlanRequest.of(id, key, wanted.asTakeOver(), watch.addresses())
-                .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
-                .statingIf(watch.watches(), Statement.WATCH_BLOCKS)
-                .dryRunIf(dryRun());
-        return new TakeOver.Enrolment(chainWaits.addTo(request), files, sameCommand(paths));
-    }
-
-    private Remedy sameCommand(List<Path> files) {
-        Remedy same = Remedy.run("chain take-over")
-                .with(id)
-                .withIf(publicKey != null, "--public-key", publicKey)
-                .withIf(newChain.given(), "--new-chain", "--initial-height", newChain.first())
-                .withIf(height != null, "--height", height)
-                .withIf(oldSignerStopped, "--old-signer-stopped")
-                .withIf(noWait, "--no-wait")
-                .with(watch.words());
-        return chainWaits.addTo(same).withIf(!files.isEmpty(), "--state", files);
+    private TakeOverOptions options() {
+        Set<Statement> stated = chainWaits.statements();
+        if (oldSignerStopped) {
+            stated.add(Statement.OLD_SIGNER_STOPPED);
+        }
+        if (watch.watches()) {
+            stated.add(Statement.WATCH_BLOCKS);
+        }
+        return new TakeOverOptions(
+                PublicKeyArgument.toChoose(command, publicKey),
+                stateFiles.stream().map(environment::path).toList(),
+                Optional.of(newChain.first()).filter(first -> newChain.given()),
+                Optional.ofNullable(height),
+                stated,
+                watch.addresses(),
+                Remedy.run("chain take-over")
+                        .with(id)
+                        .withIf(publicKey != null, "--public-key", publicKey)
+                        .withIf(noWait, "--no-wait")
+                        .with(watch.words()),
+                watch::watch);
     }
 
     @Override

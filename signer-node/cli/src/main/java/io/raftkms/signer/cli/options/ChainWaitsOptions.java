@@ -3,6 +3,8 @@ package io.raftkms.signer.cli.options;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
+import java.util.EnumSet;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** {@code --chain-waits}, and the options that go with it. */
@@ -45,9 +47,21 @@ public final class ChainWaitsOptions {
 
     /** Adds what these options state to a request. */
     public PlanRequest addTo(PlanRequest request) {
-        return request.statingIf(chainWaits, Statement.CHAIN_WAITS)
-                .statingIf(ignoreRpc, Statement.IGNORE_RPC)
-                .statingIf(yes, Statement.CHAIN_HEIGHT)
-                .statingIf(yes, Statement.HALTED_HEIGHT);
+        return request.stating(statements());
+    }
+
+    /** What these options state. */
+    public Set<Statement> statements() {
+        Set<Statement> stated = EnumSet.noneOf(Statement.class);
+        if (chainWaits) {
+            stated.add(Statement.CHAIN_WAITS);
+        }
+        if (ignoreRpc) {
+            stated.add(Statement.IGNORE_RPC);
+        }
+        if (yes) {
+            stated.addAll(Set.of(Statement.CHAIN_HEIGHT, Statement.HALTED_HEIGHT));
+        }
+        return stated;
     }
 }

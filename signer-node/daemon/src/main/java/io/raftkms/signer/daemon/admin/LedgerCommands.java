@@ -140,9 +140,9 @@ public final class LedgerCommands implements RouteGroup {
                 ? new Claim.ChainHeight(Optional.of(request.chainHeight()))
                 : new Claim.FromFiles(
                         List.of(new SignerFile("", request.file(), request.handedOverTo())), request.raise());
-        Intent intent = request.neverUsedElsewhere()
-                ? Intent.of(key, claim, Statement.NEVER_USED_ELSEWHERE)
-                : Intent.of(key, claim);
+        Intent intent = Intent.of(key, claim)
+                .statingIf(request.neverUsedElsewhere(), Statement.NEVER_USED_ELSEWHERE)
+                .statingIf(request.nodeConfirms(), Statement.NO_STATE_FILE);
         return request.dryRun()
                 ? submission(intent, false)
                         .thenApply(planned -> planned.result()

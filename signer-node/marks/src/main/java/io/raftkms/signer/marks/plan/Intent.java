@@ -5,6 +5,7 @@ import io.raftkms.signer.admin.api.PlanRequest.Reply;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,12 @@ public record Intent(
         return new Intent(key, claim, true, Stage.PREPARATION, Set.of(stated), Map.of());
     }
 
+    public Intent statingIf(boolean given, Statement statement) {
+        Set<Statement> all = new HashSet<>(stated);
+        all.add(statement);
+        return given ? new Intent(key, claim, takeOver, stage, all, replies) : this;
+    }
+
     public Intent at(Stage next) {
         return new Intent(key, claim, takeOver, next, stated, replies);
     }
@@ -45,6 +52,9 @@ public record Intent(
     }
 
     public boolean has(Statement statement) {
+        if (statement == Statement.NO_STATE_FILE && replies.containsKey(statement)) {
+            return replies.get(statement).typed().equals(Statement.LOST);
+        }
         return stated.contains(statement)
                 || replies.containsKey(statement)
                 || (statement == Statement.OLD_SIGNER_STOPPED
@@ -68,7 +78,7 @@ public record Intent(
 
     /** Whether no earlier plan has passed the checks, and led to a question or a submission. */
     boolean isFirstPlan() {
-        return Set.of(Statement.ALREADY_STOPPED).containsAll(replies.keySet())
+        return Set.of(Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE).containsAll(replies.keySet())
                 && (stage == Stage.PREPARATION || stage == Stage.DRY_RUN);
     }
 

@@ -103,7 +103,8 @@ public final class PlanMessages {
                 command instanceof Command.Unseal unseal ? unseal.floor() : ((Command.Enrol) command).enrolment();
         HeightRoundStep at = enrolment.mark();
         if (intent.claim() instanceof Claim.ChainHeight) {
-            return new Call(null, ImportRequest.withoutFile(id, publicKey, at.height(), false), null);
+            boolean nodeConfirms = command instanceof Command.Enrol enrol && !enrol.withoutFile();
+            return new Call(null, ImportRequest.withoutFile(id, publicKey, at.nextHeight() - 1, nodeConfirms), null);
         }
         EnrolRequest request = enrolment instanceof Enrolment.NewChain chain
                 ? EnrolRequest.newChain(id, publicKey, chain.initialHeight())

@@ -35,6 +35,7 @@ import java.util.Optional;
  * <tr><td>new chain<td>not enrolled<td>enroll<td>{@code WAITING_CHAIN}
  * <tr><td>position<td>not enrolled, and {@link OpenHeightRule} finds no ground<td>enroll paused, and resume<td>{@code NONE}
  * <tr><td>position, state file<td>not enrolled<td>enroll<td>{@code NEXT_BLOCK}
+ * <tr><td>chain height<td>not enrolled, and RPC cannot confirm a mark<td>enroll paused, and resume<td>{@code NONE}
  * <tr><td>chain height<td>not enrolled<td>enroll<td>{@code WITHOUT_FILE}
  * <tr><td>state file, chain height<td>sealed<td>unseal, only over the leader's own socket<td>{@code NONE}, {@code WITHOUT_FILE}
  * <tr><td>state file, higher mark<td>enrolled<td>raise<td>{@code NONE}
@@ -120,7 +121,7 @@ public final class Planner {
         }
         if (inUse.isEmpty()) {
             state.ifPresent(this::requireUnsealable);
-            if (claim instanceof Claim.ChainHeight && takeOver.mayHaveBeenInterrupted()) {
+            if (claim instanceof Claim.ChainHeight && !isLeftToNode() && takeOver.mayHaveBeenInterrupted()) {
                 return new Plan.Ask(Statement.ALREADY_STOPPED);
             }
             Optional<Failure> obstacle = intent.isFirstPlan() ? obstacle() : Optional.empty();
@@ -132,7 +133,7 @@ public final class Planner {
             return fromFiles(files);
         }
         if (claim instanceof Claim.ChainHeight height) {
-            return fromChain(height.stated());
+            return isLeftToNode() ? fromTypedHeight(height.stated()) : fromChain(height.stated());
         }
         Enrolment enrolment = ((Claim.FirstMark) claim).enrolment();
         rehearse(Claims.firstMark(key, enrolment, facts), MessageCode.ENROLMENT_REFUSED);
@@ -164,6 +165,14 @@ public final class Planner {
             signOn(ground, floor.at());
         } else if (after().doubt().isPresent()) {
             enrolWithoutTrust(floor);
+            // Only the leader can promise this: the asked member does not know the leader's release or evidence.
+            if (intent.stage() == Stage.SUBMISSION) {
+                unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
+                        + "the key may have voted above this mark, so it signs only after new blocks."
+                        + " If the chain waits for this validator, start the node, and run `"
+                        + Remedy.named("state raise")
+                        + "` with the same options and --chain-waits");
+            }
         } else if (!(facts.chain().halt() instanceof Evidence.Absent)) {
             // An older ledger cannot keep the key from signing until the chain has confirmed the mark.
             throw new CommandException(MessageCode.WATCH_NOT_DONE, missing.observed(), Rehearsal.upgradeFirst());
@@ -185,13 +194,6 @@ public final class Planner {
         Command resume = new Command.Resume(new KeySelection.One(key));
         rehearsed = Rehearsal.of(rehearsed, resume).next();
         commands.add(resume);
-        // Only the leader can promise this: the asked member does not know the leader's release or evidence.
-        if (intent.stage() == Stage.SUBMISSION) {
-            unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
-                    + "the key may have voted above this mark, so it signs only after new blocks."
-                    + " If the chain waits for this validator, start the node, and run `" + Remedy.named("state raise")
-                    + "` with the same options and --chain-waits");
-        }
     }
 
     /** Only a recovery asks for the fencing and the height, without which its marks are not safe. */
@@ -346,7 +348,16 @@ public final class Planner {
             return submit();
         }
         if (intent.isFirstPlan()) {
-            takeOver.requireRunningChain(stated.orElse(0L));
+            Optional<String> mayHalt = takeOver.whyItMayHalt(stated.orElse(0L));
+            if (mayHalt.isPresent()) {
+                if (state.isPresent()
+                        || !intent.mayAsk()
+                        || intent.reply(Statement.NO_STATE_FILE).isPresent()) {
+                    throw takeOver.needsFile(mayHalt.get(), state.isEmpty());
+                }
+                say(key.chainId() + " may halt without this validator: " + mayHalt.get() + ".");
+                return new Plan.Ask(Statement.NO_STATE_FILE);
+            }
         }
         long newest = takeOver.height(stated.isPresent());
         long floor = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
@@ -354,12 +365,56 @@ public final class Planner {
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
+        if (floor == 0 && state.isEmpty()) {
+            return fromTypedHeight(Optional.of(floor));
+        }
         // After a reset of the chain, a returning key's mark has closed height 1 anyway.
         if (floor == 0 && state.filter(known -> known.mark().nextHeight() > 1).isEmpty()) {
             throw takeOver.withoutFirstBlock();
         }
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
+                : submit();
+    }
+
+    /** The leader may lack the RPC address that the operator gave, so only the asked member decides by that. */
+    private boolean isLeftToNode() {
+        return state.isEmpty()
+                && (intent.has(Statement.NO_STATE_FILE)
+                        || (intent.stage() != Stage.SUBMISSION && !facts.chain().hasRpc()));
+    }
+
+    /**
+     * Enrolls the key as {@code state init} does without evidence, so this needs no override. The height is asked for last,
+     * because it must cover everything that the old signer has signed in a block.
+     */
+    private Plan fromTypedHeight(Optional<Long> stated) {
+        boolean asksHeight = stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT);
+        long newest = takeOver.height(stated.isPresent());
+        long height = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        Enrolment.Floor floor = Claims.floor(height == 0 ? RecoveryRule.LOWEST : HeightRoundStep.endOf(height));
+        // The home may have a record of a greater height, which can be compared only with the operator's answer.
+        if (!asksHeight) {
+            facts.home().get().requireInit(key, floor);
+        }
+        enrolWithoutTrust(floor);
+        if (after().doubt().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_REFUSED,
+                    "this cluster's log entries cannot keep a key from signing until its mark is confirmed",
+                    Rehearsal.upgradeFirst());
+        }
+        if (intent.lacks(Statement.OLD_SIGNER_STOPPED)) {
+            return new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest);
+        }
+        if (asksHeight) {
+            takeOver.describeHeight();
+            return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
+        }
+        Optional<String> tooHigh = intent.mayAsk() ? takeOver.whyTooHigh(height) : Optional.empty();
+        tooHigh.ifPresent(why -> say("warning: " + why));
+        return tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)
+                ? new Plan.Ask(Statement.ACCEPT_HALT)
                 : submit();
     }
 

@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  * <tr><td>the key is sealed and paused<td>warn<td>warn
  * <tr><td>no state file, and the chain is unreadable<td>refuse<td>warn, and take the operator's height
  * <tr><td>no state file, and the newest blocks lack the key's vote<td>warn of a rollback<td>warn of a rollback
- * <tr><td>no state file, and the chain is halted or needs the key<td>refuse<td>refuse, unless it looks reset
+ * <tr><td>no state file, and the chain is halted or needs the key<td>refuse, unless the file is lost<td>the same, unless
+ *     the chain looks reset
  * </table>
  */
 final class TakeOverChecks {
@@ -208,13 +209,16 @@ final class TakeOverChecks {
                         + ". If the chain halts, repeat this command with --chain-waits."));
     }
 
-    /** Refuses unless RPC will be able to confirm a mark, which takes new blocks. */
-    void requireRunningChain(long stated) {
+    /**
+     * RPC needs new blocks to confirm a mark. Refuses if RPC cannot be used for that.
+     *
+     * @return why the chain may make no blocks without the key; empty if the takeover can go on
+     */
+    Optional<String> whyItMayHalt(long stated) {
         if (!chain.hasRpc()) {
             throw refused(
                     id + " has no RPC address, so the cluster cannot find the chain's height",
-                    withFile("Add --rpc with the address of a node of the chain. If the key has never signed under this"
-                            + " chain id, add --new-chain. Otherwise, "));
+                    withFile("Add --rpc with the address of a node of the chain. Otherwise, "));
         }
         // The leader reads a chain's own sources at once, before it is told of the given nodes.
         if (chain.hasGivenNodes() && chain.usesRelays()) {
@@ -227,7 +231,7 @@ final class TakeOverChecks {
         }
         // The key returns at its seal, and signs nothing on such a chain until an operator lowers the mark.
         if (looksReset() && intent.has(Statement.OLD_SIGNER_STOPPED) && stated - shownHeight() <= NEAR) {
-            return;
+            return Optional.empty();
         }
         if (intent.has(Statement.OLD_SIGNER_STOPPED) && whyBlind().isPresent()) {
             guards.height().ifPresent(newest -> requireNear(stated, newest));
@@ -241,20 +245,58 @@ final class TakeOverChecks {
                     Remedy.run("chain take-over")
                             .with(id, "--state", Placeholder.STATE_FILE)
                             .asOptional()));
-            return;
+            return Optional.empty();
         }
-        readable(chain.dependence()).or(() -> halt(stated)).ifPresent(why -> {
-            throw refused(
-                    id + " may halt because it needs this validator: " + why
-                            + ". Without new blocks, RPC cannot confirm a mark",
-                    withFile(
-                            "This takeover needs a state file, and also --chain-waits if the chain is halted by then. So "));
-        });
+        Optional<String> mayHalt = readable(chain.dependence()).or(() -> halt(stated));
+        if (mayHalt.isPresent()) {
+            return mayHalt;
+        }
         long newest = shownHeight();
         requireNear(stated, newest);
         say(id + " is at height " + newest
                 + ", and its recent commits have more than two thirds of the voting power without this key");
         warnOfRollback(newest);
+        return Optional.empty();
+    }
+
+    /** @param mayBeLost whether the key can be enrolled without the file */
+    CommandException needsFile(String why, boolean mayBeLost) {
+        Advice withFile = withFile(
+                "This takeover needs a state file, and also --chain-waits if the chain is halted by then. So ");
+        return refused(
+                id + " may halt because it needs this validator: " + why
+                        + ". Without new blocks, RPC cannot confirm a mark",
+                mayBeLost
+                        ? Advice.of(
+                                withFile,
+                                "\nIf that file is lost, repeat the first command on a terminal, and type \""
+                                        + Statement.LOST + "\".")
+                        : withFile);
+    }
+
+    /** What the operator must know before typing the height of a chain that RPC cannot confirm. */
+    void describeHeight() {
+        facts.holders().get().refusedHeights().stream()
+                .max(Comparator.naturalOrder())
+                .ifPresent(asked -> say("The node has last asked to sign at height " + asked
+                        + ". That block did not exist yet, so the chain's height was below " + asked + "."));
+        say("The key will sign only above the height that you type. Type 0 if the chain has no block yet. If the chain"
+                + " was rolled back, type the greatest height that it ever had. Otherwise the key signs those heights twice. "
+                + SigningTwice.SLASHING);
+    }
+
+    /** Present if a mark at the end of this height may close the height at which the chain waits, or looks mistyped. */
+    Optional<String> whyTooHigh(long height) {
+        Holders holders = facts.holders().get();
+        return Stream.concat(
+                        holders.waitingHeights().stream(),
+                        holders.refusedHeights().stream().filter(asked -> height - asked > NEAR))
+                .filter(asked -> asked <= height)
+                .findFirst()
+                .map(asked ->
+                        "the node has asked for nothing above height " + asked + ", and the key would sign only above "
+                                + height + ". If the chain needs this validator's vote, it stays halted.")
+                .or(() -> guards.haltBelow(HeightRoundStep.endOf(height)).map(ChainGuards.HaltWarning::text));
     }
 
     /** After a rollback, the old signer refuses the heights that it has signed, so the newest blocks lack its votes. */
@@ -347,8 +389,7 @@ final class TakeOverChecks {
         return new CommandException(
                 MessageCode.NOT_CONFIRMED,
                 "a chain without a block cannot be taken over by its height",
-                withFile("Do not type 1 instead, because the key could then not vote for the first block. If the key"
-                        + " has never signed under this chain id, add --new-chain. Otherwise, "));
+                withFile("Do not type 1 instead, because the key could then not vote for the first block. Instead, "));
     }
 
     private <T> Optional<T> readable(Evidence<T> evidence) {

@@ -5,6 +5,7 @@ import static io.raftkms.signer.admin.api.Statement.CHAIN_HEIGHT;
 import static io.raftkms.signer.admin.api.Statement.CHAIN_WAITS;
 import static io.raftkms.signer.admin.api.Statement.HALTED_HEIGHT;
 import static io.raftkms.signer.admin.api.Statement.IGNORE_RPC;
+import static io.raftkms.signer.admin.api.Statement.NO_STATE_FILE;
 import static io.raftkms.signer.admin.api.Statement.OLD_SIGNER_STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +29,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
@@ -107,7 +109,7 @@ class PlannerTest {
         chain.newest = 104;
         intent = answer(intent, OLD_SIGNER_STOPPED, "");
         chain.unreadable = true;
-        holders = new Holders(OBSTACLE, OBSTACLE, List.of(), List.of());
+        holders = new Holders(OBSTACLE, OBSTACLE, List.of(), List.of(), List.of());
 
         carryOut(intent);
 
@@ -160,7 +162,7 @@ class PlannerTest {
 
     @Test
     void absentRelayHoldsUpOnlyATakeOverWhoseOldSignerRuns() {
-        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of());
+        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of(), List.of());
 
         assertThat(plan(Intent.takeOver(KEY, FROM_CHAIN))).isInstanceOf(Plan.Wait.class);
         assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Plan.Submit.class);
@@ -169,7 +171,7 @@ class PlannerTest {
 
     @Test
     void missingKeyHoldsUpOnlyATakeOver() {
-        holders = new Holders(OBSTACLE, Optional.empty(), List.of(), List.of());
+        holders = new Holders(OBSTACLE, Optional.empty(), List.of(), List.of(), List.of());
 
         assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Wait.class);
         assertThat(plan(Intent.of(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
@@ -191,7 +193,7 @@ class PlannerTest {
     void chainThatNeedsTheKeyAsksForTheStateFile() {
         chain.needsKey = "it has half of the power";
 
-        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.takeOver(KEY, FROM_CHAIN));
+        Plan.Refuse refusal = (Plan.Refuse) plan(answer(Intent.takeOver(KEY, FROM_CHAIN), NO_STATE_FILE, ""));
 
         assertThat(refusal.failure().advice().remedies())
                 .flatExtracting(Remedy::arguments)
@@ -377,9 +379,9 @@ class PlannerTest {
         assertRefused(intent.at(Stage.DRY_RUN), MessageCode.TAKE_OVER_REFUSED);
         assertRefused(answer(intent, ALREADY_STOPPED, "no"), MessageCode.TAKE_OVER_REFUSED);
 
-        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of());
+        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of(), List.of());
         Intent stopped = answer(intent, ALREADY_STOPPED, Statement.STOPPED);
-        assertRefused(answer(stopped, CHAIN_HEIGHT, "0"), MessageCode.NOT_CONFIRMED);
+        assertRefused(answer(stopped, CHAIN_HEIGHT, "none"), MessageCode.NOT_CONFIRMED);
         carryOut(answer(stopped, CHAIN_HEIGHT, "77"));
 
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
@@ -393,7 +395,7 @@ class PlannerTest {
         chain.unreadable = false;
         chain.needsKey = "it has half of the power";
 
-        assertRefused(intent, MessageCode.TAKE_OVER_REFUSED);
+        assertRefused(answer(intent, NO_STATE_FILE, ""), MessageCode.TAKE_OVER_REFUSED);
     }
 
     @Test
@@ -417,7 +419,67 @@ class PlannerTest {
         chain.unreadable = false;
         chain.newest = 0;
 
-        assertRefused(typed, MessageCode.NOT_CONFIRMED);
+        carryOut(typed);
+        assertThat(state().mark()).isEqualTo(RecoveryRule.LOWEST);
+        assertThat(trust()).isEqualTo(MarkTrust.NONE);
+    }
+
+    @Test
+    void takeOverWithoutRpcAsksForTheStopThenForTheHeightAndNeedsNoOverride() {
+        chain.hasRpc = false;
+        chain.unreadable = true;
+        Intent intent = answer(answer(Intent.takeOver(KEY, FROM_CHAIN), OLD_SIGNER_STOPPED, ""), CHAIN_HEIGHT, "100");
+
+        assertThat(word(intent)).isEmpty();
+        ImportRequest call =
+                PlanMessages.report(intent, planned(intent)).calls().get(0).importing();
+        assertThat(call.chainHeight()).isEqualTo(100);
+        assertThat(call.nodeConfirms()).isTrue();
+
+        carryOut(Intent.of(KEY, new Claim.ChainHeight(Optional.of(100L)), NO_STATE_FILE)
+                .at(Stage.SUBMISSION));
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
+        assertThat(state().paused()).isFalse();
+        assertThat(trust()).isEqualTo(MarkTrust.NONE);
+        assertThat(plan(intent)).isEqualTo(new Plan.Done());
+    }
+
+    @Test
+    void leaderWithoutTheOperatorsRpcAddressLeavesTheMarkToRpc() {
+        chain.hasRpc = false;
+
+        carryOut(Intent.of(KEY, new Claim.ChainHeight(Optional.of(100L))).at(Stage.SUBMISSION));
+
+        assertThat(trust()).isEqualTo(MarkTrust.WITHOUT_FILE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true, false", "101, true, true", "101, false, false", "1010, false, true"})
+    void typedHeightThatMayKeepTheChainHaltedNeedsAConfirmation(long typed, boolean nodeWaits, boolean asks) {
+        chain.hasRpc = false;
+        chain.unreadable = true;
+        holders = new Holders(
+                Optional.empty(), Optional.empty(), List.of(), List.of(101L), nodeWaits ? List.of(101L) : List.of());
+
+        Plan plan = plan(Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(typed)), OLD_SIGNER_STOPPED));
+
+        assertThat(plan).isInstanceOf(asks ? Plan.Ask.class : Plan.Submit.class);
+    }
+
+    @Test
+    void lostStateFileLeadsToAMarkThatOnlyEvidenceOpens() {
+        chain.needsKey = "it has half of the power";
+        chain.halted = true;
+        Intent lost = answer(Intent.takeOver(KEY, FROM_CHAIN), NO_STATE_FILE, Statement.LOST);
+
+        carryOut(answer(answer(lost, OLD_SIGNER_STOPPED, ""), CHAIN_HEIGHT, "100"));
+
+        assertThat(trust()).isEqualTo(MarkTrust.NONE);
+        Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS);
+        chain.heard = List.of();
+        assertRefused(waits, MessageCode.WATCH_NOT_DONE);
+        chain.heard = List.of(ScriptedChain.OTHER);
+        assertThat(word(waits)).isEmpty();
     }
 
     @Test
@@ -495,7 +557,7 @@ class PlannerTest {
     void neitherAHeightNorYesMakesUpForTheOnlyNode() {
         apply(new Command.Enrol(KEY, floor(90)));
         chain.unreadable = true;
-        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L));
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L), List.of());
 
         assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
@@ -614,9 +676,9 @@ class PlannerTest {
         chain.halted = true;
         Intent intent = Intent.of(KEY, DETECTED, CHAIN_WAITS);
 
-        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(93L, 101L));
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(93L, 101L), List.of());
         assertThat(plan(intent)).isEqualTo(new Plan.Ask(HALTED_HEIGHT, 101));
-        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L, 108L));
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L, 108L), List.of());
         assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
     }
 
@@ -817,6 +879,10 @@ class PlannerTest {
 
     private void apply(Command command) {
         ledger = ledger.apply(new Entry(ledger.version(), command), ++index).next();
+    }
+
+    private MarkTrust trust() {
+        return state().doubt().orElseThrow().trust();
     }
 
     private KeyState state() {

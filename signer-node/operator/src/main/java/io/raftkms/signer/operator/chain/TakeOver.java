@@ -1,35 +1,32 @@
 package io.raftkms.signer.operator.chain;
 
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.LedgerReport;
-import io.raftkms.signer.admin.api.PlanRequest;
-import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.rpc.ChainReading;
-import io.raftkms.signer.operator.state.MarkChange;
-import io.raftkms.signer.operator.state.StateImport;
 import io.raftkms.signer.operator.text.Text;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a prepared chain its first mark, and follows it to its first vote.
- * The member's planner finds out which case applies.
  *
- * @param rpc the addresses on the command line
  * @param limit how long to wait for a vote; empty to look only once
  */
 @NullMarked
-public record TakeOver(CommandRun run, String id, RpcAddresses rpc, Optional<Duration> limit) {
+public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optional<Duration> limit) {
+    private static final String STOP_ONLY =
+            "The node is connected to raftkms. Make sure that no old signer can start again:"
+                    + " disable its service, and keep the key file out of the node's home unless its network needs that file.";
+    private static final String RESTART = "Restart the validator node now, because it never repeats a refused request.";
+
     /**
      * @param mark the key signs only above it
      * @param seen null in a dry run
@@ -41,43 +38,56 @@ public record TakeOver(CommandRun run, String id, RpcAddresses rpc, Optional<Dur
             boolean dryRun,
             TakeOverProgress.@Nullable Seen seen) {}
 
-    /** @param command what to run on the leader if a call cannot be forwarded */
-    public record Enrolment(PlanRequest request, Optional<StateImport> files, Remedy command) {
-        private boolean states(Statement statement) {
-            return request.stated().contains(statement.name());
-        }
-    }
-
-    /** @param given reads the state files, and says how to enrol the key of this definition */
-    public Result carryOut(Function<Optional<ChainDefinition>, Enrolment> given) {
+    public Result carryOut() {
         MemberConnection connection = run.connection();
         Optional<ChainDefinition> defined = definition(run.cluster());
         NodeSteps steps = new NodeSteps(ResolvedChain.of(connection.configuration(), id, defined));
         ChainReading chain =
-                ChainReading.of(connection, id, rpc, run.environment().clock(), run::say);
+                ChainReading.of(connection, id, options.rpc(), run.environment().clock(), run::say);
         steps.warnings().forEach(warning -> run.say("warning: " + warning));
         if (defined.isPresent() && steps.settings().isEmpty()) {
             // A relay with its own list of chains needs no node in the definition.
             run.say("warning: the definition of " + id + " names no validator node; add one with `chain set`");
         }
-        Enrolment enrolment = given.apply(defined);
-        EnrolmentReport enrolled = enrol(enrolment, steps);
+        String publicKey = options.publicKey() == null
+                ? defined.map(ChainDefinition::publicKey).orElse(null)
+                : options.publicKey();
+        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options);
+        // A node that is connected has the right settings already.
+        boolean connected = TakeOverProgress.isConnected(connection.status(), id);
+        String toDo = connected ? STOP_ONLY : steps.switchOver();
+        EnrolmentReport enrolled =
+                enrolment.enrol(connected ? toDo : toDo + "\nStart the node when the key is enrolled.");
+        Optional.ofNullable(enrolled.note()).ifPresent(note -> run.say("note: " + note));
         if (run.dryRun()) {
             if (!enrolled.already()) {
-                run.say("Do nothing yet. The takeover will need these steps:\n" + steps.switchOver());
+                run.say("Do nothing yet. The takeover will need these steps:\n" + toDo);
             }
             return new Result(id, enrolled.publicKey(), enrolled.mark(), true, null);
         }
         run.say("enrolled: nothing is signed at or below " + Text.mark(enrolled.mark()));
-        if (enrolment.states(Statement.OLD_SIGNER_STOPPED) && !enrolled.already()) {
-            run.say("Make sure that you have taken these steps, and then start the node:\n" + steps.switchOver());
+        if (options.states(Statement.OLD_SIGNER_STOPPED) && !enrolled.already() && !connected) {
+            run.say("Make sure that you have taken these steps, and then start the node:\n" + toDo);
         }
-        if (enrolment.states(Statement.CHAIN_WAITS)) {
+        boolean opened =
+                options.states(Statement.CHAIN_WAITS) || options.initialHeight().isPresent();
+        if (options.states(Statement.CHAIN_WAITS) || (opened && connected)) {
             run.say("Restart the validator node if it has already requested a signature. A node never repeats a request"
                     + " that was refused.");
         }
         KeyId key = new KeyId(id, ConsensusPublicKey.ofHex(enrolled.publicKey()));
-        TakeOverProgress progress = new TakeOverProgress(connection, key, chain, rpc, steps.settings(), run::say);
+        TakeOverProgress progress = new TakeOverProgress(
+                connection,
+                key,
+                chain,
+                options.rpc(),
+                steps.lines().stream().map(TakeOver::setting).toList(),
+                run::say,
+                height -> {
+                    if (!opened && enrolment.offerToOpen(height)) {
+                        run.say(RESTART);
+                    }
+                });
         TakeOverProgress.Seen seen = limit.map(progress::await).orElseGet(progress::glance);
         return new Result(id, enrolled.publicKey(), enrolled.mark(), false, seen);
     }
@@ -92,12 +102,8 @@ public record TakeOver(CommandRun run, String id, RpcAddresses rpc, Optional<Dur
         return inFile ? Optional.empty() : Optional.of(cluster.inUse(id));
     }
 
-    private EnrolmentReport enrol(Enrolment enrolment, NodeSteps steps) {
-        MarkChange change = new MarkChange(run.connection(), enrolment.command(), run::say).showing(steps.switchOver());
-        EnrolmentReport report =
-                enrolment.files().map(change::from).orElse(change).run(enrolment.request());
-        enrolment.files().flatMap(StateImport::takeDescription).ifPresent(run::say);
-        Optional.ofNullable(report.note()).ifPresent(note -> run.say("note: " + note));
-        return report;
+    /** Without the notes, which the operator has read in the steps. */
+    private static String setting(NodeSteps.NodeLine line) {
+        return new NodeSteps.NodeLine(line.host(), line.line(), null).text();
     }
 }

@@ -31,8 +31,10 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -62,6 +64,7 @@ public final class TakeOverProgress {
     private final RpcAddresses givenRpc;
     private final List<String> nodeSetup;
     private final Consumer<String> say;
+    private final LongConsumer onHalt;
     private final Set<String> said = new HashSet<>();
 
     private Optional<KeyReport> state = Optional.empty();
@@ -74,6 +77,7 @@ public final class TakeOverProgress {
     private boolean unreadable;
 
     private boolean haltTold;
+    private boolean haltReported;
     private boolean confirmationRefused;
 
     /**
@@ -84,14 +88,19 @@ public final class TakeOverProgress {
      */
     public record Seen(boolean nodeConnected, boolean markConfirmed, LedgerReport.Mark firstSigned, Long block) {}
 
-    /** @param nodeSetup what the operator has to do if no node connects */
+    /**
+     * @param nodeSetup what the operator has to do if no node connects
+     * @param onHalt gets the height, once, if the chain seems to wait for a vote that the unconfirmed mark does not allow
+     */
     public TakeOverProgress(
             MemberConnection connection,
             KeyId key,
             ChainReading chain,
             RpcAddresses givenRpc,
             List<String> nodeSetup,
-            Consumer<String> say) {
+            Consumer<String> say,
+            LongConsumer onHalt) {
+        this.onHalt = onHalt;
         this.connection = connection;
         this.key = key;
         this.chain = chain;
@@ -213,8 +222,8 @@ public final class TakeOverProgress {
                             : "this mark is unconfirmed: the cluster signs nothing until it has searched new blocks for the old"
                                     + " signer's votes, and then signs only above those blocks");
         }
-        List<LinkFacts> links = links(report);
-        connected = links.stream().anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
+        List<LinkFacts> links = links(report, key.chainId());
+        connected = isConnected(report, key.chainId());
         if (connected) {
             once("node connected");
         } else if (nodeIsDue) {
@@ -224,8 +233,13 @@ public final class TakeOverProgress {
                     .filter(link -> link.lastError() != null)
                     .forEach(link -> once("node " + link.validator() + ": " + link.lastError()));
         }
+        OptionalLong waitsAt = report.assessment().waitsAt(key.chainId());
         if (now.unconfirmed() == null) {
             once("mark confirmed");
+        } else if (waitsAt.isPresent() && now.withoutStateFile() == null && !haltReported) {
+            haltReported = true;
+            onHalt.accept(waitsAt.getAsLong());
+            return;
         }
         if (!now.mark().position().endsHeight() && links.stream().anyMatch(link -> hasSigned(link, now))) {
             if (firstSigned == null) {
@@ -274,13 +288,18 @@ public final class TakeOverProgress {
         }
     }
 
-    private List<LinkFacts> links(ClusterReport report) {
+    static boolean isConnected(ClusterReport report, String chainId) {
+        return links(report, chainId).stream()
+                .anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
+    }
+
+    private static List<LinkFacts> links(ClusterReport report, String chainId) {
         return Stream.concat(
                         report.answering().stream().flatMap(member -> member.facts().links().stream()),
                         report.relays().stream()
                                 .filter(RelayReport::reachable)
                                 .flatMap(relay -> relay.links().stream()))
-                .filter(link -> link.chainId().equals(key.chainId()))
+                .filter(link -> link.chainId().equals(chainId))
                 .toList();
     }
 

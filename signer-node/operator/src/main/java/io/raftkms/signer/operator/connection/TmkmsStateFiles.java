@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.connection;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +29,6 @@ import java.util.stream.Collectors;
  * mark is too low. So none is preferred: every file that exists is named, with its position.
  */
 public final class TmkmsStateFiles {
-    private static final String TO_BE_FOUND = "STATE-FILE";
 
     private final ConfigurationReading.Valid read;
     private final Path current;
@@ -39,7 +40,7 @@ public final class TmkmsStateFiles {
     }
 
     /**
-     * How to import the state of each chain. Says nothing about a chain that has neither a {@code state_file} nor a
+     * What becomes of the state file of each chain. Says nothing about a chain that has neither a {@code state_file} nor a
      * file where tmkms would keep it.
      */
     public List<Notice> notices() {
@@ -78,11 +79,43 @@ public final class TmkmsStateFiles {
                 });
     }
 
+    /**
+     * The files of a chain from which a takeover can take its mark. There are none if the key has signed in this home.
+     *
+     * @param say learns of each file that cannot be used
+     */
+    public List<Path> usable(String chainId, Consumer<String> say) {
+        if (!FirstMarks.of(read.configuration().home()).acceptsStateFilesOf(chainId)) {
+            return List.of();
+        }
+        List<FoundStateFile> files = read.tmkmsStates().stream()
+                .filter(state -> state.chainId().equals(chainId))
+                .flatMap(state -> found(state).stream())
+                .toList();
+        // A file that cannot be read may be the newest, and a file at height 0 may have replaced it.
+        List<FoundStateFile> unusable = files.stream()
+                .filter(file -> file.at().filter(at -> at.height() > 0).isEmpty())
+                .toList();
+        unusable.forEach(file -> say.accept("note: " + file + ", so the takeover uses no state file"));
+        if (files.isEmpty() || !unusable.isEmpty()) {
+            return List.of();
+        }
+        read.tmkmsStates().stream()
+                .filter(state ->
+                        state.chainId().equals(chainId) && !state.file().isAbsolute())
+                .forEach(state -> say.accept("warning: tmkms keeps " + state.file() + " in the directory where it was"
+                        + " started. If the following file is somewhere else, it is an old copy: press Enter, and give"
+                        + " the right file with --state."));
+        return files.stream().map(FoundStateFile::path).toList();
+    }
+
     /** The end of a sentence about a state file that is lost or doubtful. */
     public static Advice withoutStateFile(Object chainId) {
         return Advice.of(
-                "let RPC find the mark. Add --rpc if the chain has no RPC address: ",
-                Remedy.run("chain take-over").with(chainId).asOptional());
+                "take the chain over by its height: ",
+                Remedy.run("chain take-over")
+                        .with(chainId, "--height", Placeholder.HEIGHT)
+                        .asOptional());
     }
 
     private List<FoundStateFile> found(TmkmsState state) {
@@ -115,50 +148,17 @@ public final class TmkmsStateFiles {
                     + " is outdated, because the key has signed since then. Never import it. "
                     + (state.named() ? "Remove state_file from [[chain]]" : "Delete the file"));
         }
-        String begin = state.named()
-                ? "raftkms does not use state_file in [[chain]]"
-                : "[[chain]] has no state_file, so tmkms keeps its state in " + state.file();
-        String end = state.named() ? "then remove state_file from [[chain]]" : "then move the file away";
-        return Optional.of(begin + where(state, found) + "\n    "
-                + Remedy.run("state import")
-                        .at(read.configuration().file())
-                        .chain(state.chainId())
-                        .with(file(state, found))
-                + "\n" + end);
-    }
-
-    private static String file(TmkmsState state, List<FoundStateFile> found) {
-        if (state.file().isAbsolute()) {
-            return state.file().toString();
-        }
-        return found.size() == 1 ? found.get(0).path().toString() : TO_BE_FOUND;
-    }
-
-    private String where(TmkmsState state, List<FoundStateFile> found) {
-        String takeOver = "If you have not imported the old signer's state yet, stop that signer and run";
-        String files = found.stream()
-                .map(file -> "\n    " + file.path() + ", which " + file.says())
-                .collect(Collectors.joining());
-        if (state.file().isAbsolute()) {
-            return (found.isEmpty() ? "" : "; " + found.get(0)) + ". " + takeOver;
-        }
-        String startedIn = "tmkms keeps " + state.file() + " in the directory where it was started";
-        return switch (found.size()) {
-            case 0 ->
-                ". " + startedIn + "; there is no "
+        String files = found.isEmpty()
+                ? "there is no "
                         + state.possiblePaths(read.configuration().home(), current).stream()
                                 .map(Path::toString)
                                 .collect(Collectors.joining(" and no "))
-                        + ".\n" + takeOver + ", with that file in place of " + TO_BE_FOUND + ",";
-            case 1 ->
-                "; found this state file:" + files + "\n" + startedIn
-                        + ". If the validator has signed above the position in this file, the file is an old copy."
-                        + " In that case, use the file in the directory where tmkms was started.\n" + takeOver;
-            default ->
-                "; found these state files:" + files + "\n" + startedIn
-                        + ". Use only the file that tmkms wrote last. With an older file, the key can"
-                        + " double-sign.\n" + takeOver + ", with the correct file in place of " + TO_BE_FOUND + ",";
-        };
+                : found.stream().map(FoundStateFile::toString).collect(Collectors.joining(", and "));
+        return Optional.of("raftkms reads the state of tmkms once, and never writes it: " + files
+                + ". When tmkms has stopped and this member runs, take the chain over:\n    "
+                + Remedy.run("chain take-over")
+                        .with(state.chainId())
+                        .at(read.configuration().file()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.state;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
 public final class MarkChange {
@@ -48,6 +50,7 @@ public final class MarkChange {
 
     private Optional<StateImport> files = Optional.empty();
     private Optional<String> nodeSteps = Optional.empty();
+    private Optional<Supplier<Advice>> scripted = Optional.empty();
 
     /**
      * @param command the running command, for the advice to run it on the leader
@@ -82,6 +85,12 @@ public final class MarkChange {
     /** These steps are shown when the operator is told to stop the old signer. */
     public MarkChange showing(String steps) {
         nodeSteps = Optional.of(steps);
+        return this;
+    }
+
+    /** Without a terminal, a question ends the command with this advice, which answers every question by an option. */
+    public MarkChange orWithoutTerminal(Supplier<Advice> advice) {
+        scripted = Optional.of(advice);
         return this;
     }
 
@@ -188,17 +197,35 @@ public final class MarkChange {
     private String askWhetherStopped(PlanReport plan) {
         TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
         Console console = question.console();
-        nodeSteps.ifPresent(
-                steps -> console.printf("%s%nStart the node after you have answered this question.%n", steps));
+        nodeSteps.ifPresent(steps -> console.printf("%s%n", steps));
         files.flatMap(StateImport::takeDescription)
                 .ifPresent(file -> console.printf(
-                        "%s, says %s.%nThe file must be from after the old signer was stopped, and never from a backup.%n",
+                        "%s, says %s.%nThat must be the key's last signature, so never use an earlier copy or a backup.%n",
                         file, Text.mark(plan.result().mark())));
         console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
         question.require(
                 Statement.STOPPED, "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
         files.ifPresent(StateImport::requireUnchanged);
         return "";
+    }
+
+    private Advice withOptions(boolean ofHalt) {
+        boolean waits = command.arguments().contains("--chain-waits");
+        return Advice.of(
+                ofHalt ? "" : "Stop the old signer permanently. ",
+                waits ? "Check in a block explorer that the chain is halted. " : "",
+                "Then run: ",
+                command.withIf(!ofHalt, "--old-signer-stopped")
+                        .withIf(waits && !command.arguments().contains("--yes"), "--yes"));
+    }
+
+    private static String askWhetherFileIsLost() {
+        TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, null);
+        question.console()
+                .printf(
+                        "RPC cannot confirm a mark without new blocks, so the safest evidence is the old signer's state file.%n");
+        return question.ask("Press Enter if you have that file. Type \"" + Statement.LOST
+                + "\" to use the other validators' votes instead: ");
     }
 
     private static String askHaltedHeight(long height) {
@@ -236,9 +263,14 @@ public final class MarkChange {
 
         @Override
         public String ask(PlanReport plan) {
-            return switch (Statement.valueOf(plan.question().statement())) {
+            Statement statement = Statement.valueOf(plan.question().statement());
+            if (System.console() == null && statement != Statement.WATCH_BLOCKS) {
+                return withoutTerminal(statement);
+            }
+            return switch (statement) {
                 case OLD_SIGNER_STOPPED -> askWhetherStopped(plan);
-                case ALREADY_STOPPED -> System.console() == null ? "" : askWhetherAlreadyStopped();
+                case ALREADY_STOPPED -> askWhetherAlreadyStopped();
+                case NO_STATE_FILE -> askWhetherFileIsLost();
                 case CHAIN_HEIGHT ->
                     earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
                             .ask("Look up the chain's height in a block explorer, and type it: "));
@@ -253,6 +285,21 @@ public final class MarkChange {
                 }
                 default -> throw new IllegalStateException("unexpected question " + plan.question());
             };
+        }
+
+        /** Declines a question that only offers another way, and ends the command at any other question. */
+        private String withoutTerminal(Statement statement) {
+            if (statement == Statement.ALREADY_STOPPED || statement == Statement.NO_STATE_FILE) {
+                return "";
+            }
+            boolean ofHalt = statement == Statement.HALTED_HEIGHT;
+            throw connection.explained(
+                    new CommandException(
+                            ofHalt ? MessageCode.HALT_NOT_CONFIRMED : MessageCode.NOT_CONFIRMED,
+                            "cannot ask for confirmation: there is no terminal. A command can ask only if its input and"
+                                    + " output are not redirected",
+                            scripted.map(Supplier::get).orElseGet(() -> withOptions(ofHalt))),
+                    command);
         }
 
         /** An operator who repeats a takeover expects the question for the height first. */

@@ -144,17 +144,23 @@ public final class StateImport {
 
     /** The operator may have stopped the old signer, or copied its file, only when the command asked. */
     void requireUnchanged() {
-        for (GivenStateFile file : files) {
-            if (Files.isRegularFile(file.path())
-                    && !Arrays.equals(
-                            file.content(),
-                            GivenStateFile.read(file.path(), chainId).content())) {
-                throw new CommandException(
-                        MessageCode.IMPORT_REFUSED,
-                        file.path() + " has changed since this command read it",
-                        "Make sure that the old signer is stopped, and run the command again.");
-            }
-        }
+        changed().ifPresent(path -> {
+            throw new CommandException(
+                    MessageCode.IMPORT_REFUSED,
+                    path + " has changed since this command read it",
+                    "Make sure that the old signer is stopped, and run the command again.");
+        });
+    }
+
+    /** A file that is no longer as it was read. */
+    public Optional<Path> changed() {
+        return files.stream()
+                .filter(file -> Files.isRegularFile(file.path())
+                        && !Arrays.equals(
+                                file.content(),
+                                GivenStateFile.read(file.path(), chainId).content()))
+                .map(GivenStateFile::path)
+                .findFirst();
     }
 
     void watch(EnrolmentReport planned) {

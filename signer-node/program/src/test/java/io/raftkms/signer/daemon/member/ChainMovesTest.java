@@ -86,9 +86,9 @@ class ChainMovesTest {
     void takesOverWithoutAFileThenRemovesAndTakesOverAgain() throws Exception {
         start(3);
         String takeOver = "chain take-over " + CHAIN + " --rpc " + rpc.uri();
-        assertRefused(on(follower(), "chain take-over " + CHAIN + STOPPED), "RK-2545", "no RPC address");
+        assertRefused(on(follower(), "chain take-over " + CHAIN + STOPPED), "RK-2545", "--height HEIGHT");
         assertRefused(on(follower(), takeOver + " --yes"), "RK-2206", "--old-signer-stopped");
-        assertRefused(on(follower(), takeOver + " --old-signer-stopped"), "RK-2206", "--height or --yes");
+        assertRefused(on(follower(), takeOver + " --old-signer-stopped"), "RK-2206", "--height HEIGHT");
         assertRefused(on(follower(), takeOver + STOPPED + " --height 9000"), "RK-2545", "RPC shows");
         assertThat(works(follower(), takeOver + " --dry-run").out()).contains("would take over");
         assertThat(scene.report(leader()).keys()).isEmpty();

@@ -82,7 +82,7 @@ class HaltedChainCommandsTest {
         assertThat(run(22, "state raise --chain-waits"))
                 .contains("RK-2517", "no sign that chain " + TestMembers.CHAIN + " is halted");
         assertThat(run(22, "state raise --chain-waits --rpc " + node.uri()))
-                .contains("halted at height 501", "RK-2518", "--yes was not given");
+                .contains("halted at height 501", "RK-2518", "--chain-waits --yes");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
         assertThat(run(0, "state raise --chain-waits --yes --rpc " + node.uri()))
                 .contains("at or below height 500", "Restart the validator node");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** tmkms was started in the directory {@code run}, with its configuration in {@code etc}. */
 class TmkmsStateFilesTest {
@@ -31,7 +35,7 @@ class TmkmsStateFilesTest {
     }
 
     @Test
-    void ofTwoFilesBothAreNamedWithTheirHeightsAndNoneIsTaken() throws IOException {
+    void ofTwoFilesBothAreNamedWithTheirHeightsAndBothCount() throws IOException {
         configure(RELATIVE);
         Path old = state(etc.resolve("state/hub.json"), 500);
         Path newest = state(run.resolve("state/hub.json"), 900);
@@ -39,31 +43,42 @@ class TmkmsStateFilesTest {
         assertThat(notices(run))
                 .singleElement()
                 .asString()
-                .contains(old + ", which says 500/0/precommit", newest + ", which says 900/0/precommit")
-                .contains("--chain-id hub STATE-FILE\n");
+                .contains(old + " says 500/0/precommit", newest + " says 900/0/precommit");
+        assertThat(usable(run)).containsExactly(old, newest);
     }
 
     @Test
-    void onlyFileIsNamedWithItsHeightAndWhereAnotherOneCanBe() throws IOException {
+    void onlyFileIsNamedWithItsHeightAndTheTakeOver() throws IOException {
         configure(RELATIVE);
         Path newest = state(run.resolve("state/hub.json"), 900);
 
         assertThat(notices(run))
                 .singleElement()
                 .asString()
-                .contains(newest + ", which says 900/0/precommit", "the directory where it was started")
-                .contains("raftkms state import -c " + etc.resolve("tmkms.toml") + " --chain-id hub " + newest + "\n");
+                .contains(newest + " says 900/0/precommit")
+                .endsWith("raftkms chain take-over hub -c " + etc.resolve("tmkms.toml"));
+        assertThat(usable(run)).containsExactly(newest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{\"height\":\"0\",\"round\":\"0\",\"step\":0,\"block_id\":null}"})
+    void noFileIsUsedWhileOneIsDamagedOrReset(String content) throws IOException {
+        configure(RELATIVE);
+        state(etc.resolve("state/hub.json"), 500);
+        Files.writeString(state(run.resolve("state/hub.json"), 900), content);
+
+        assertThat(usable(run)).isEmpty();
     }
 
     @Test
-    void operatorIsAskedForAFileThatIsNotFound() throws IOException {
+    void placesOfAFileThatIsNotFoundAreNamed() throws IOException {
         configure(RELATIVE);
 
         assertThat(notices(run))
                 .singleElement()
                 .asString()
-                .contains("no " + etc.resolve("state/hub.json") + " and no " + run.resolve("state/hub.json"))
-                .contains("--chain-id hub STATE-FILE\n");
+                .contains("no " + etc.resolve("state/hub.json") + " and no " + run.resolve("state/hub.json"));
+        assertThat(usable(run)).isEmpty();
     }
 
     @Test
@@ -72,8 +87,8 @@ class TmkmsStateFilesTest {
         Path file = state(etc.resolve("state/hub.json"), 500);
         Files.createSymbolicLink(run.resolve("state"), etc.resolve("state"));
 
-        assertThat(notices(run)).singleElement().asString().contains("--chain-id hub " + file + "\n");
-        assertThat(notices(etc)).singleElement().asString().contains("--chain-id hub " + file + "\n");
+        assertThat(usable(run)).containsExactly(file);
+        assertThat(usable(etc)).containsExactly(file);
     }
 
     @Test
@@ -81,10 +96,9 @@ class TmkmsStateFilesTest {
         configure("state_file = \"" + directory.resolve("hub.json") + "\"\n");
         state(etc.resolve("hub.json"), 500);
 
-        assertThat(notices(run))
-                .singleElement()
-                .asString()
-                .contains("--chain-id hub " + directory.resolve("hub.json") + "\n");
+        assertThat(usable(run)).isEmpty();
+        Path named = state(directory.resolve("hub.json"), 400);
+        assertThat(usable(run)).containsExactly(named);
     }
 
     @Test
@@ -94,7 +108,7 @@ class TmkmsStateFilesTest {
 
         Path file = state(run.resolve("hub_priv_validator_state.json"), 900);
 
-        assertThat(notices(run)).singleElement().asString().contains(file + ", which says 900/0/precommit");
+        assertThat(notices(run)).singleElement().asString().contains(file + " says 900/0/precommit");
     }
 
     @Test
@@ -107,7 +121,7 @@ class TmkmsStateFilesTest {
         assertThat(imported(given).err()).as("only the member is missing").startsWith("RK-1501 ");
 
         configure(RELATIVE);
-        assertThat(notices(run)).singleElement().asString().contains(run.resolve("state/hub.json") + ", which cannot");
+        assertThat(notices(run)).singleElement().asString().contains(run.resolve("state/hub.json") + " cannot");
         assertThat(imported(given).err()).startsWith("RK-2202 ");
     }
 
@@ -149,6 +163,12 @@ class TmkmsStateFilesTest {
     private static void makeUnsearchable(Path directory) throws IOException {
         Files.delete(directory);
         Files.createSymbolicLink(directory, directory.getFileName());
+    }
+
+    private List<Path> usable(Path current) {
+        ConfigurationReading.Valid read =
+                (ConfigurationReading.Valid) ConfigurationFile.read(etc.resolve("tmkms.toml"));
+        return new TmkmsStateFiles(read, current).usable("hub", note -> {});
     }
 
     private void configure(String stateFile) throws IOException {

@@ -1,0 +1,175 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
+import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.state.MarkChange;
+import io.raftkms.signer.operator.state.StateImport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the evidence for a takeover, and runs the member's plans with it. The plans have all the rules and questions.
+ *
+ * <table>
+ * <caption>The evidence; the first row that applies</caption>
+ * <tr><td>an option names it<td>that evidence
+ * <tr><td>the member's configuration leads to a state file of tmkms<td>that file, unless a block has a later signature. The
+ *     operator must see the file's position, so this needs a terminal
+ * <tr><td>otherwise<td>the chain's height, which RPC or the node's requests confirm
+ * </table>
+ */
+@NullMarked
+final class TakeOverEnrolment {
+    private final CommandRun run;
+    private final String id;
+    private final @Nullable String publicKey;
+    private final TakeOverOptions options;
+    private List<Path> files;
+
+    /** @param publicKey null for the only key of a chain in the member's file */
+    TakeOverEnrolment(CommandRun run, String id, @Nullable String publicKey, TakeOverOptions options) {
+        this.run = run;
+        this.id = id;
+        this.publicKey = publicKey;
+        this.options = options;
+        this.files = options.stateFiles();
+    }
+
+    /** @param steps shown when the operator is told to stop the old signer */
+    EnrolmentReport enrol(String steps) {
+        if (options.leavesEvidenceOpen() && mayUseFoundFiles()) {
+            files = new TmkmsStateFiles(configuration(), run.environment().directory()).usable(id, run::say);
+            Optional<EnrolmentReport> imported = files.isEmpty() ? Optional.empty() : withFoundFiles(steps);
+            if (imported.isPresent()) {
+                return imported.get();
+            }
+        }
+        if (!files.isEmpty()) {
+            return fromFiles(read(), options.stated(), steps);
+        }
+        PlanRequest.Wanted wanted = options.initialHeight()
+                .map(PlanRequest.Wanted::newChain)
+                .orElseGet(() -> PlanRequest.Wanted.fromChain(options.height().orElse(null)));
+        boolean waits = options.states(Statement.CHAIN_WAITS);
+        EnrolmentReport report = change().showing(steps)
+                .run(request(wanted.asTakeOver(), without(Statement.CHAIN_WAITS))
+                        .statingIf(waits, Statement.NO_STATE_FILE));
+        return waits && !run.dryRun() ? raise(options.height().map(HeightRoundStep::endOf), options.stated()) : report;
+    }
+
+    /** A repeated script must go on as it began, and the state file of tmkms is older than any seal. */
+    private boolean mayUseFoundFiles() {
+        return run.connection().ledger().keys().stream()
+                .filter(key -> key.chainId().equals(id))
+                .allMatch(key -> System.console() != null && !key.sealed() && key.unconfirmed() != null);
+    }
+
+    /** Empty if the files are outdated. */
+    private Optional<EnrolmentReport> withFoundFiles(String steps) {
+        while (true) {
+            StateImport read = read();
+            try {
+                return Optional.of(fromFiles(read, without(Statement.OLD_SIGNER_STOPPED), steps));
+            } catch (CommandException refused) {
+                Failure why = refused.failures().get(0);
+                if (why.code() == MessageCode.MARK_BELOW_SIGNATURE) {
+                    run.say(
+                            "note: the key has signed after the state file was read, so the takeover uses the chain's height");
+                    files = List.of();
+                    return Optional.empty();
+                }
+                if (why.code() != MessageCode.IMPORT_REFUSED || read.changed().isEmpty()) {
+                    throw refused;
+                }
+                run.say("The old signer was still writing its state file, so the command reads that file again.");
+            }
+        }
+    }
+
+    /** Asks for the statement that the chain waits, or prints the command that makes it. Returns whether it was made. */
+    boolean offerToOpen(long height) {
+        if (System.console() == null) {
+            run.say(options.withoutQuestions(files, OptionalLong.of(height))
+                    .at(file())
+                    .sentence());
+            return false;
+        }
+        run.say("The node has asked for nothing since its vote at height " + height
+                + " was refused, so the chain may wait for"
+                + " this validator. If it does not, press Enter at the next question.");
+        // The operator has not seen this question in advance, so --yes does not answer it.
+        Set<Statement> stated = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
+        try {
+            if (files.isEmpty()) {
+                raise(Optional.empty(), stated);
+            } else {
+                fromFiles(read(), stated, "");
+            }
+            return true;
+        } catch (CommandException refused) {
+            Failure why = refused.failures().get(0);
+            if (why.code() != MessageCode.HALT_NOT_CONFIRMED && why.code() != MessageCode.CHAIN_NOT_WAITING) {
+                throw refused;
+            }
+            run.say("note: " + why.detail()
+                    + ". The takeover goes on waiting for new blocks. To be asked again, repeat it.");
+            return false;
+        }
+    }
+
+    private EnrolmentReport fromFiles(StateImport read, Set<Statement> stated, String steps) {
+        EnrolmentReport report =
+                change().showing(steps).from(read).run(request(read.wanted(true).asTakeOver(), stated));
+        if (!steps.isEmpty()) {
+            read.takeDescription().ifPresent(run::say);
+        }
+        return report;
+    }
+
+    private EnrolmentReport raise(Optional<HeightRoundStep> floor, Set<Statement> stated) {
+        return change().run(request(PlanRequest.Wanted.higherMark(floor), stated));
+    }
+
+    private PlanRequest request(PlanRequest.Wanted wanted, Set<Statement> stated) {
+        return PlanRequest.of(id, publicKey, wanted, options.rpc())
+                .stating(stated)
+                .dryRunIf(run.dryRun());
+    }
+
+    private Set<Statement> without(Statement left) {
+        return options.stated().stream().filter(statement -> statement != left).collect(Collectors.toSet());
+    }
+
+    private MarkChange change() {
+        return new MarkChange(run.connection(), options.command(), run::say)
+                .orWithoutTerminal(() -> options.withoutQuestions(
+                        files, run.connection().status().assessment().waitsAt(id)));
+    }
+
+    private StateImport read() {
+        return new StateImport(run.environment(), configuration(), id, files, options.watch());
+    }
+
+    private ConfigurationReading.Valid configuration() {
+        return ConfigurationCheck.valid(file(), ConfigurationFile.read(file()));
+    }
+
+    private Path file() {
+        return run.connection().configuration().file();
+    }
+}

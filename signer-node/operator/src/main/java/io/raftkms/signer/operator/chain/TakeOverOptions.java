@@ -1,0 +1,90 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.Statement;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the command line of a takeover says about the mark.
+ *
+ * @param publicKey null for the chain's only key
+ * @param initialHeight present if the key has never signed on the chain
+ * @param stated the statements that options have made
+ * @param others the command with the options that are not listed here
+ * @param watch watches new blocks for a signature of the key, if the options ask for that
+ */
+@NullMarked
+public record TakeOverOptions(
+        @Nullable String publicKey,
+        List<Path> stateFiles,
+        Optional<Long> initialHeight,
+        Optional<Long> height,
+        Set<Statement> stated,
+        RpcAddresses rpc,
+        Remedy others,
+        BiConsumer<String, ConsensusPublicKey> watch) {
+
+    boolean states(Statement statement) {
+        return stated.contains(statement);
+    }
+
+    /** Whether no option says where the mark comes from, or which key it is for. */
+    boolean leavesEvidenceOpen() {
+        return stateFiles.isEmpty()
+                && initialHeight.isEmpty()
+                && height.isEmpty()
+                && publicKey == null
+                && !states(Statement.CHAIN_HEIGHT);
+    }
+
+    /** The command as it was given. */
+    Remedy command() {
+        return others.withIf(initialHeight.isPresent(), "--new-chain", "--initial-height", initialHeight.orElse(1L))
+                .withIf(height.isPresent(), "--height", height.orElse(0L))
+                .withIf(states(Statement.OLD_SIGNER_STOPPED), "--old-signer-stopped")
+                .withIf(states(Statement.CHAIN_WAITS), "--chain-waits")
+                .withIf(states(Statement.IGNORE_RPC), "--ignore-rpc")
+                .withIf(states(Statement.HALTED_HEIGHT), "--yes")
+                .withIf(!stateFiles.isEmpty(), "--state", stateFiles);
+    }
+
+    /**
+     * The command that needs no terminal.
+     *
+     * @param files empty to take the chain over by its height
+     * @param waitsAt the height at which the chain seems to wait for this validator
+     */
+    Advice withoutQuestions(List<Path> files, OptionalLong waitsAt) {
+        Object newest = height.<Object>map(given -> given).orElse(Placeholder.HEIGHT);
+        Remedy command = others.with("--old-signer-stopped")
+                .withIf(files.isEmpty(), "--height", newest)
+                .withIf(waitsAt.isPresent() || states(Statement.CHAIN_WAITS), "--chain-waits", "--yes")
+                .withIf(states(Statement.IGNORE_RPC), "--ignore-rpc")
+                .withIf(!files.isEmpty(), "--state", files);
+        String halt = waitsAt.isEmpty()
+                ? ""
+                : " The chain seems to wait for this validator at height " + waitsAt.getAsLong()
+                        + ". Omit --chain-waits unless a block explorer confirms that"
+                        + (files.isEmpty()
+                                ? ", and you know that the key has never signed at that height or above."
+                                : ".");
+        return Advice.of(
+                "Repeat the command on a terminal, or use options. Stop the old signer permanently." + halt
+                        + " Then run"
+                        + (newest == Placeholder.HEIGHT && files.isEmpty()
+                                ? " this with the height of the chain's newest block: "
+                                : ": "),
+                command);
+    }
+}
