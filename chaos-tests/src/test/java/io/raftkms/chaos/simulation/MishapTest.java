@@ -70,9 +70,9 @@ class MishapTest {
             world.run(1);
         }
         world.stopFileSigner();
-        assertThat(operator.takeOver()).isInstanceOf(Plan.Done.class);
+        assertThat(operator.takeOver()).isInstanceOf(Plan.Refuse.class);
         assertThat(world.highestSigned().height()).isEqualTo(1);
-        assertThat(world.leader.mark().nextHeight()).isEqualTo(1);
+        assertThat(world.leader.state()).isEmpty();
 
         assertThat(new Healing(world, operator).run()).isTrue();
         assertThat(world.leader.state().orElseThrow().lowering()).isEmpty();

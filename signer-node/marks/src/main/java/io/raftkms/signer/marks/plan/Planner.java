@@ -350,9 +350,7 @@ public final class Planner {
         if (intent.isFirstPlan()) {
             Optional<String> mayHalt = takeOver.whyItMayHalt(stated.orElse(0L));
             if (mayHalt.isPresent()) {
-                if (state.isPresent()
-                        || !intent.mayAsk()
-                        || intent.reply(Statement.NO_STATE_FILE).isPresent()) {
+                if (!mayAskForFile()) {
                     throw takeOver.needsFile(mayHalt.get(), state.isEmpty());
                 }
                 say(key.chainId() + " may halt without this validator: " + mayHalt.get() + ".");
@@ -365,16 +363,24 @@ public final class Planner {
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
-        if (floor == 0 && state.isEmpty()) {
-            return fromTypedHeight(Optional.of(floor));
-        }
+
         // After a reset of the chain, a returning key's mark has closed height 1 anyway.
         if (floor == 0 && state.filter(known -> known.mark().nextHeight() > 1).isEmpty()) {
-            throw takeOver.withoutFirstBlock();
+            if (!mayAskForFile()) {
+                throw takeOver.withoutFirstBlock();
+            }
+            return new Plan.Ask(Statement.NO_STATE_FILE);
         }
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
                 : submit();
+    }
+
+    /** A sealed key returns only with a state file, or with RPC. */
+    private boolean mayAskForFile() {
+        return state.isEmpty()
+                && intent.mayAsk()
+                && intent.reply(Statement.NO_STATE_FILE).isEmpty();
     }
 
     /** The leader may lack the RPC address that the operator gave, so only the asked member decides by that. */

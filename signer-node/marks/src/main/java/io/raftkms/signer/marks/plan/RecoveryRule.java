@@ -55,6 +55,9 @@ public final class RecoveryRule {
     /** The number of blocks by which a block explorer may be ahead of a node that works. */
     private static final long MOST_AHEAD = 10;
 
+    private static final String SYNCING =
+            "the node is in sync mode, which it also stays in while the whole chain is halted";
+
     private RecoveryRule() {}
 
     /**
@@ -260,7 +263,7 @@ public final class RecoveryRule {
                     chain,
                     Failure.of(
                             MessageCode.WATCH_NOT_DONE,
-                            "the votes at the halted height cannot be read: " + blind.orElse("the node is catching up"),
+                            "the votes at the halted height cannot be read: " + blind.orElse(SYNCING),
                             Advice.of(
                                     "If you know what the key has signed, give the newest block with --height. Otherwise, use"
                                             + " a node that was a peer of your node: ",
@@ -397,7 +400,7 @@ public final class RecoveryRule {
     private static Plan unreadable(Facts facts, ChainProbe chain) {
         Failure failure = Failure.of(
                 MessageCode.WATCH_NOT_DONE,
-                "the chain's height cannot be read: " + chain.status().trouble().orElse("the node is catching up"),
+                "the chain's height cannot be read: " + chain.status().trouble().orElse(SYNCING),
                 Advice.of(
                         "Check the node and its relay. Without RPC, give the newest block with --height. To use another node, run: ",
                         Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));

@@ -389,7 +389,8 @@ final class TakeOverChecks {
         return new CommandException(
                 MessageCode.NOT_CONFIRMED,
                 "a chain without a block cannot be taken over by its height",
-                withFile("Do not type 1 instead, because the key could then not vote for the first block. Instead, "));
+                withFile("Do not type 1 instead, because the key could then not vote for the first block. If the key"
+                        + " has never signed under this chain id, add --new-chain. Otherwise, "));
     }
 
     private <T> Optional<T> readable(Evidence<T> evidence) {

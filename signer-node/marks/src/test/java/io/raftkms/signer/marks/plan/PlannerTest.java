@@ -381,7 +381,7 @@ class PlannerTest {
 
         holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of(), List.of());
         Intent stopped = answer(intent, ALREADY_STOPPED, Statement.STOPPED);
-        assertRefused(answer(stopped, CHAIN_HEIGHT, "none"), MessageCode.NOT_CONFIRMED);
+        assertRefused(answer(answer(stopped, CHAIN_HEIGHT, "0"), NO_STATE_FILE, ""), MessageCode.NOT_CONFIRMED);
         carryOut(answer(stopped, CHAIN_HEIGHT, "77"));
 
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
@@ -419,7 +419,8 @@ class PlannerTest {
         chain.unreadable = false;
         chain.newest = 0;
 
-        carryOut(typed);
+        assertRefused(answer(typed, NO_STATE_FILE, ""), MessageCode.NOT_CONFIRMED);
+        carryOut(answer(typed, NO_STATE_FILE, Statement.LOST));
         assertThat(state().mark()).isEqualTo(RecoveryRule.LOWEST);
         assertThat(trust()).isEqualTo(MarkTrust.NONE);
     }

@@ -225,7 +225,7 @@ public final class MarkChange {
                 .printf(
                         "RPC cannot confirm a mark without new blocks, so the safest evidence is the old signer's state file.%n");
         return question.ask("Press Enter if you have that file. Type \"" + Statement.LOST
-                + "\" to use the other validators' votes instead: ");
+                + "\" if there is none, to rely on the other validators' votes: ");
     }
 
     private static String askHaltedHeight(long height) {
