@@ -25,7 +25,7 @@ class DiskSweepTest {
     private static final Path LIBRARY_SOURCES = Path.of("../chaos-tests/src/test/c/faults");
     private static final List<String> SAMPLE = List.of(
             "CANDIDACY=(DELAY write current/raft-meta.tmp #1$|CRASH power loss after the event)",
-            "VOTE=FULL_DISK (write current/raft-meta.tmp|fsync .new-run.json) #1$",
+            "VOTE=FULL_DISK (write current/raft-meta.tmp|write watermark) #1$",
             "SNAPSHOT=CRASH torn write",
             "REPAIR=CRASH",
             "INSTALLATION=FAILURE (rename sm-discarded|unlink current/log_N-N) #1$");
