@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param unreachable why nothing would dial the node
  * @param notes what else the operator should know before a takeover
  * @param refusedHeights the heights at which connected nodes were last refused
- * @param waitingHeights those of the refused heights after which the node has been silent, as on a halted chain
+ * @param waitingHeights the heights at which connected nodes got no signature, and have been silent since, as on a
+ *     halted chain. The cause may have ended
  */
 public record Holders(
         Optional<Failure> unusable,

@@ -52,8 +52,11 @@ public final class KeyReadiness {
                 unverifiedThreshold().or(this::unusable),
                 unreachable,
                 notes,
-                refusedHeights(0),
-                refusedHeights(RequestTroubles.HALTED_MS));
+                askedHeights(link ->
+                        link.unsigned().filter(UnsignedRequests::refused).isPresent()),
+                askedHeights(link -> link.unsignedMs()
+                        .filter(silent -> silent >= RequestTroubles.HALTED_MS)
+                        .isPresent()));
     }
 
     /** Why the members cannot sign. A member that does not answer is only one of the {@link #notes}. */
@@ -171,12 +174,9 @@ public final class KeyReadiness {
         return relays().stream().filter(name -> !connected.contains(name)).toList();
     }
 
-    private List<Long> refusedHeights(long silentMs) {
+    private List<Long> askedHeights(Predicate<HeldLink> which) {
         return links().filter(HeldLink::admitted)
-                // An enrollment ends the cause of a refusal, but the node does not repeat its request.
-                .filter(link -> link.link().resolvedMs() != null
-                        || link.unsigned().filter(UnsignedRequests::refused).isPresent())
-                .filter(link -> link.unsignedMs().orElseThrow() >= silentMs)
+                .filter(which)
                 .flatMap(link -> link.askedHeight().stream())
                 .distinct()
                 .toList();

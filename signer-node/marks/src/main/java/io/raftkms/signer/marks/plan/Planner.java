@@ -418,6 +418,13 @@ public final class Planner {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
         Optional<String> tooHigh = intent.mayAsk() ? takeOver.whyTooHigh(height) : Optional.empty();
+        // As an option, the statement comes with --chain-waits, which this mark would contradict.
+        if (tooHigh.isPresent() && intent.stated().contains(Statement.NO_STATE_FILE)) {
+            return new Plan.Refuse(
+                    MessageCode.CHAIN_NOT_WAITING,
+                    tooHigh.get(),
+                    Advice.of("Give the chain's newest block with --height, and not the height at which it waits."));
+        }
         tooHigh.ifPresent(why -> say("warning: " + why));
         return tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)
                 ? new Plan.Ask(Statement.ACCEPT_HALT)

@@ -280,9 +280,10 @@ final class TakeOverChecks {
                 .max(Comparator.naturalOrder())
                 .ifPresent(asked -> say("The node has last asked to sign at height " + asked
                         + ". That block did not exist yet, so the chain's height was below " + asked + "."));
-        say("The key will sign only above the height that you type. Type 0 if the chain has no block yet. If the chain"
-                + " was rolled back, type the greatest height that it ever had. Otherwise the key signs those heights twice. "
-                + SigningTwice.SLASHING);
+        say(
+                "The key will sign only above the height that you type. If the chain was rolled back, or restarted under this"
+                        + " chain id, type the greatest height that it ever had, or the key signs those heights twice. "
+                        + SigningTwice.SLASHING + " Type 0 only if the chain has never had a block.");
     }
 
     /** Present if a mark at the end of this height may close the height at which the chain waits, or looks mistyped. */
@@ -370,7 +371,9 @@ final class TakeOverChecks {
                     "your answer was not a height",
                     "Run the command again, and type the height with digits only.");
         }
-        if (!isBlind && (typed < 0 || reply.get().shown() - typed > NEAR || typed - shownHeight() > NEAR)) {
+        // Without a state file, a greater height is the only protection after a rollback. It gets a warning instead.
+        boolean tooHigh = typed - shownHeight() > NEAR && !intent.has(Statement.NO_STATE_FILE);
+        if (!isBlind && (typed < 0 || reply.get().shown() - typed > NEAR || tooHigh)) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
                     "RPC showed height "

@@ -76,6 +76,10 @@ final class WaitingChain {
                 heights.add(height);
             }
         }
+        if (heights.isEmpty()) {
+            // An enrollment has ended the cause of the refusal, but the node does not repeat its request.
+            heights.addAll(facts.holders().get().waitingHeights());
+        }
         if (heights.size() > 1) {
             throw notWaiting("the nodes of chain " + intent.chainId() + " are at different heights: " + heights);
         }

@@ -468,6 +468,26 @@ class PlannerTest {
     }
 
     @Test
+    void scriptThatWouldCloseTheWaitingHeightIsRefusedBeforeTheEnrollment() {
+        chain.halted = true;
+        Claim halted = new Claim.ChainHeight(Optional.of(101L));
+
+        assertRefused(
+                Intent.takeOver(KEY, halted, OLD_SIGNER_STOPPED, NO_STATE_FILE, Statement.ACCEPT_HALT),
+                MessageCode.CHAIN_NOT_WAITING);
+    }
+
+    @Test
+    void heightFromBeforeARollbackCanBeTypedIfTheStateFileIsLost() {
+        chain.halted = true;
+        Intent lost = answer(Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED), NO_STATE_FILE, Statement.LOST);
+
+        carryOut(answer(answer(lost, CHAIN_HEIGHT, "160"), Statement.ACCEPT_HALT, ""));
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(160));
+    }
+
+    @Test
     void lostStateFileLeadsToAMarkThatOnlyEvidenceOpens() {
         chain.needsKey = "it has half of the power";
         chain.halted = true;

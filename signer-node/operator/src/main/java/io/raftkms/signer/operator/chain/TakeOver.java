@@ -75,6 +75,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
             run.say("Restart the validator node if it has already requested a signature. A node never repeats a request"
                     + " that was refused.");
         }
+        boolean mayAsk = limit.isPresent() && !options.states(Statement.OLD_SIGNER_STOPPED);
         KeyId key = new KeyId(id, ConsensusPublicKey.ofHex(enrolled.publicKey()));
         TakeOverProgress progress = new TakeOverProgress(
                 connection,
@@ -84,7 +85,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
                 steps.lines().stream().map(TakeOver::setting).toList(),
                 run::say,
                 height -> {
-                    if (!opened && enrolment.offerToOpen(height)) {
+                    if (!opened && enrolment.offerToOpen(height, mayAsk, chain.hasRpc())) {
                         run.say(RESTART);
                     }
                 });

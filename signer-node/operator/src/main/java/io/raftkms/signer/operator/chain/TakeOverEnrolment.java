@@ -1,16 +1,20 @@
 package io.raftkms.signer.operator.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.state.StateImport;
 import java.nio.file.Path;
@@ -19,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <caption>The evidence; the first row that applies</caption>
  * <tr><td>an option names it<td>that evidence
  * <tr><td>the member's configuration leads to a state file of tmkms<td>that file, unless a block has a later signature. The
- *     operator must see the file's position, so this needs a terminal
+ *     operator must see the file's position, so this needs a terminal, and a key that is not enrolled yet
  * <tr><td>otherwise<td>the chain's height, which RPC or the node's requests confirm
  * </table>
  */
@@ -65,18 +70,46 @@ final class TakeOverEnrolment {
         PlanRequest.Wanted wanted = options.initialHeight()
                 .map(PlanRequest.Wanted::newChain)
                 .orElseGet(() -> PlanRequest.Wanted.fromChain(options.height().orElse(null)));
-        boolean waits = options.states(Statement.CHAIN_WAITS);
+        boolean waits = options.states(Statement.CHAIN_WAITS) && keys().allMatch(this::mayStillWait);
+        if (waits) {
+            requireNoRequestAbove(options.height().orElseThrow() + 1);
+        }
         EnrolmentReport report = change().showing(steps)
                 .run(request(wanted.asTakeOver(), without(Statement.CHAIN_WAITS))
                         .statingIf(waits, Statement.NO_STATE_FILE));
         return waits && !run.dryRun() ? raise(options.height().map(HeightRoundStep::endOf), options.stated()) : report;
     }
 
-    /** A repeated script must go on as it began, and the state file of tmkms is older than any seal. */
-    private boolean mayUseFoundFiles() {
+    /** False if this command is repeated after the chain has gone on. */
+    private boolean mayStillWait(KeyReport key) {
+        return key.unconfirmed() != null
+                && key.mark().height() <= options.height().orElseThrow();
+    }
+
+    /** Without RPC, only the nodes' requests can show that the given height is outdated. */
+    private void requireNoRequestAbove(long open) {
+        TakeOverProgress.highestAsked(run.connection().status(), id)
+                .filter(asked -> asked > open)
+                .ifPresent(asked -> {
+                    throw new CommandException(
+                            MessageCode.CHAIN_NOT_WAITING,
+                            "chain " + id + " is not halted at height " + open + ": a node has asked to sign at height "
+                                    + asked,
+                            "Look up the chain's newest block again, and give it with --height.");
+                });
+    }
+
+    private Stream<KeyReport> keys() {
         return run.connection().ledger().keys().stream()
-                .filter(key -> key.chainId().equals(id))
-                .allMatch(key -> System.console() != null && !key.sealed() && key.unconfirmed() != null);
+                .filter(key -> key.chainId().equals(id) && !key.sealed())
+                .filter(key -> publicKey == null || key.publicKey().equalsIgnoreCase(publicKey));
+    }
+
+    /** An earlier run may have refuted the files. A script's dry run must show what the script will do. */
+    private boolean mayUseFoundFiles() {
+        return (System.console() != null || !run.dryRun())
+                && run.connection().ledger().keys().stream()
+                        .noneMatch(key -> key.chainId().equals(id));
     }
 
     /** Empty if the files are outdated. */
@@ -101,9 +134,15 @@ final class TakeOverEnrolment {
         }
     }
 
-    /** Asks for the statement that the chain waits, or prints the command that makes it. Returns whether it was made. */
-    boolean offerToOpen(long height) {
-        if (System.console() == null) {
+    /**
+     * Asks for the statement that the chain waits, or prints the command that makes it.
+     *
+     * @param mayAsk false if the command line shows that a script runs, even on a terminal
+     * @param hasRpc whether the plan can look for the key's vote at that height
+     * @return whether the statement was made
+     */
+    boolean offerToOpen(long height, boolean mayAsk, boolean hasRpc) {
+        if (System.console() == null || !mayAsk) {
             run.say(options.withoutQuestions(files, OptionalLong.of(height))
                     .at(file())
                     .sentence());
@@ -115,6 +154,9 @@ final class TakeOverEnrolment {
         // The operator has not seen this question in advance, so --yes does not answer it.
         Set<Statement> stated = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
         try {
+            if (!hasRpc && (files.isEmpty() || keys().anyMatch(key -> key.mark().height() < height - 1))) {
+                requireOverride(height);
+            }
             if (files.isEmpty()) {
                 raise(Optional.empty(), stated);
             } else {
@@ -123,12 +165,27 @@ final class TakeOverEnrolment {
             return true;
         } catch (CommandException refused) {
             Failure why = refused.failures().get(0);
-            if (why.code() != MessageCode.HALT_NOT_CONFIRMED && why.code() != MessageCode.CHAIN_NOT_WAITING) {
-                throw refused;
-            }
-            run.say("note: " + why.detail()
-                    + ". The takeover goes on waiting for new blocks. To be asked again, repeat it.");
+            run.say("The key does not sign at height " + height + " yet: " + why.detail() + ".\n"
+                    + why.adviceOrGeneral().at(file()).sentence()
+                    + "\nMeanwhile, the takeover waits for new blocks. To be asked again, repeat it.");
             return false;
+        }
+    }
+
+    /** Without RPC and without a current state file, the plan can check nothing, so the operator must choose the override. */
+    private void requireOverride(long height) {
+        String typed = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
+                .ask("The old signer may have voted at height " + height
+                        + " before it stopped, and without RPC only its state"
+                        + " file shows that. If you have that file, press Enter.\nType \"never\" if you know that the key has"
+                        + " never signed at height " + height + " or above: ");
+        if (!typed.equals("never")) {
+            throw new CommandException(
+                    MessageCode.HALT_NOT_CONFIRMED,
+                    "the answer was not \"never\"",
+                    Advice.of(
+                            "If the chain waits, run this with the old signer's newest state file: ",
+                            options.others().with("--chain-waits", "--state", Placeholder.STATE_FILE)));
         }
     }
 

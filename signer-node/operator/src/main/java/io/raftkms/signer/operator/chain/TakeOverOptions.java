@@ -66,7 +66,10 @@ public record TakeOverOptions(
      * @param waitsAt the height at which the chain seems to wait for this validator
      */
     Advice withoutQuestions(List<Path> files, OptionalLong waitsAt) {
-        Object newest = height.<Object>map(given -> given).orElse(Placeholder.HEIGHT);
+        // The operator vouches for the height after this one, so a height that was given earlier must still fit.
+        Object newest = height.filter(given -> waitsAt.orElse(given + 1) == given + 1)
+                .<Object>map(given -> given)
+                .orElse(Placeholder.HEIGHT);
         Remedy command = others.with("--old-signer-stopped")
                 .withIf(files.isEmpty(), "--height", newest)
                 .withIf(waitsAt.isPresent() || states(Statement.CHAIN_WAITS), "--chain-waits", "--yes")
@@ -80,7 +83,8 @@ public record TakeOverOptions(
                                 ? ", and you know that the key has never signed at that height or above."
                                 : ".");
         return Advice.of(
-                "Repeat the command on a terminal, or use options. Stop the old signer permanently." + halt
+                "Run the command without options on a terminal, or answer with options. Stop the old signer permanently."
+                        + halt
                         + " Then run"
                         + (newest == Placeholder.HEIGHT && files.isEmpty()
                                 ? " this with the height of the chain's newest block: "

@@ -27,6 +27,7 @@ import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -239,7 +240,6 @@ public final class TakeOverProgress {
         } else if (waitsAt.isPresent() && now.withoutStateFile() == null && !haltReported) {
             haltReported = true;
             onHalt.accept(waitsAt.getAsLong());
-            return;
         }
         if (!now.mark().position().endsHeight() && links.stream().anyMatch(link -> hasSigned(link, now))) {
             if (firstSigned == null) {
@@ -291,6 +291,13 @@ public final class TakeOverProgress {
     static boolean isConnected(ClusterReport report, String chainId) {
         return links(report, chainId).stream()
                 .anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
+    }
+
+    static Optional<Long> highestAsked(ClusterReport report, String chainId) {
+        return links(report, chainId).stream()
+                .flatMap(link -> PositionText.read(link.lastAsked()).stream())
+                .map(HeightRoundStep::height)
+                .max(Comparator.naturalOrder());
     }
 
     private static List<LinkFacts> links(ClusterReport report, String chainId) {
