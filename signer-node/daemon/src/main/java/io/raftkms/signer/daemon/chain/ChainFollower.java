@@ -94,9 +94,9 @@ final class ChainFollower {
     private final FollowerState state;
     private final boolean trusted;
     private final Optional<ChainFollower> standIn;
+    private final Witnesses witnesses;
 
     private Optional<NewestBlock> believed = Optional.empty();
-    private Witnesses witnesses;
     private HaltWatch halt;
     private NodeWatch own;
     private ChainValidators validators;
@@ -148,7 +148,8 @@ final class ChainFollower {
         this.check = new VoteCheck(settings, notes, history, shared, trusted);
         this.history = history;
         this.node = shared.readers().reader(settings, NodeRpc.CALL);
-        this.witnesses = newWitnesses();
+        this.witnesses =
+                trusted ? Witnesses.of(settings, shared.readers(), shared.threads(), nanoTime) : Witnesses.NONE;
         this.standIn = settings.untrustedNodes().map(nodes -> new ChainFollower(nodes, history, shared, false));
         this.skippedBlocks = new SkippedBlocks(node, nanoTime);
         this.state = new FollowerState(nanoTime);
@@ -162,10 +163,6 @@ final class ChainFollower {
         for (CommitResult result : CommitResult.values()) {
             shared.counts().apply(chainId, result).add(0);
         }
-    }
-
-    private Witnesses newWitnesses() {
-        return trusted ? Witnesses.of(settings, shared.readers(), shared.threads(), nanoTime) : Witnesses.NONE;
     }
 
     RpcSources settings() {
@@ -220,7 +217,7 @@ final class ChainFollower {
         check.remember();
         if (check.takeLowering()) {
             stopReading();
-            witnesses = newWitnesses();
+            witnesses.readAgain();
         }
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && check.keys().isEmpty());
@@ -360,17 +357,19 @@ final class ChainFollower {
         if (isTip) {
             believed = Optional.of(new NewestBlock(newest, status.time()));
         }
+        // If a node only repeats the block at which the follower began, it has replaced nothing that was compared.
         boolean rolledBack = isTip
+                && newest < next
                 && compared.filter(
                                 last -> newest <= last.height() && status.time().isAfter(last.time()))
                         .isPresent();
         if (rolledBack) {
             check.keys().forEach(WatchedKey::abandonSignatures);
-            witnesses = newWitnesses();
+            witnesses.readAgain();
         }
         boolean farBelow = isTip && newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || rolledBack || farBelow) {
-            check.keys().forEach(WatchedKey::startRow);
+            check.keys().forEach(next == NOT_BEGUN ? WatchedKey::startRow : WatchedKey::startLowerRow);
             compared = Optional.of(new NewestBlock(newest, status.time()));
             beginRow(Math.max(1, newest));
         } else if (next < newest - MOST_BEHIND) {
@@ -567,7 +566,8 @@ final class ChainFollower {
     }
 
     private String behind(long newest) {
-        return "node " + node + ": it is behind the chain and has no block after " + newest;
+        return "node " + node + ": it has no block after " + newest
+                + ", although a higher block was seen or signed. Either it is behind the chain, or the chain was rolled back";
     }
 
     private String notCompared(String why) {

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The heights about which the commit watch asks its {@link Witnesses}: those whose commit lacks a vote of the cluster, and
- * all later ones while no commit is being compared. So a healthy chain costs no further calls. Not thread-safe.
+ * all later ones while no new height is being compared. So a healthy chain costs no further calls. Not thread-safe.
  */
 final class UnsettledHeights {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -18,6 +18,7 @@ final class UnsettledHeights {
     private final LongSupplier nanoTime;
     private final NavigableSet<Long> lacking = new TreeSet<>();
     private long comparedUpTo;
+    private long highest;
     private long comparedNanos;
     private long askedNanos;
 
@@ -30,6 +31,7 @@ final class UnsettledHeights {
     void reset() {
         lacking.clear();
         comparedUpTo = 0;
+        highest = 0;
         comparedNanos = nanoTime.getAsLong();
         askedNanos = comparedNanos - PATIENCE_NANOS;
     }
@@ -37,7 +39,11 @@ final class UnsettledHeights {
     /** @param settled whether the commit leaves no room for a vote of another signer */
     void compared(long height, boolean settled) {
         comparedUpTo = height;
-        comparedNanos = nanoTime.getAsLong();
+        // A node that repeats heights must not keep the witnesses from being asked for later ones.
+        if (height > highest) {
+            highest = height;
+            comparedNanos = nanoTime.getAsLong();
+        }
         if (!settled) {
             lacking.add(height);
         }

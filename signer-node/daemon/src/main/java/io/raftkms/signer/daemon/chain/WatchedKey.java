@@ -318,8 +318,13 @@ final class WatchedKey {
 
     /** The next commit is the first one of a row. */
     void startRow() {
-        firstCompared = NOT_BEGUN;
         firstWitnessed = NOT_BEGUN;
+        startLowerRow();
+    }
+
+    /** The believed node has gone back. That is only its claim, so the watch through the witnesses goes on. */
+    void startLowerRow() {
+        firstCompared = NOT_BEGUN;
         claim = Optional.empty();
         attendance.forget();
         proposals.forget();

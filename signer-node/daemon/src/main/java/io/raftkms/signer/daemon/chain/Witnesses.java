@@ -70,6 +70,7 @@ final class Witnesses {
     }
 
     private final List<Witness> nodes;
+    private final Set<Witness> outdated = new HashSet<>();
     private final Set<String> misfits = new HashSet<>();
     private final Executor threads;
     private final LongSupplier nanoTime;
@@ -112,6 +113,10 @@ final class Witnesses {
         CountDownLatch ended = new CountDownLatch(idle.size());
         try {
             for (Witness node : idle) {
+                if (outdated.remove(node)) {
+                    node.read.clear();
+                    node.readAsNewest = 0;
+                }
                 node.look = CompletableFuture.runAsync(() -> node.read(keys, depth, wanted, nanoTime), threads)
                         .whenComplete((done, defect) -> {
                             if (defect != null) {
@@ -126,6 +131,11 @@ final class Witnesses {
         if (!ended.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
             LOG.trace("the reads of other nodes continue in the background");
         }
+    }
+
+    /** The heights that were read may have other blocks now. Running looks go on, and their findings are still offered. */
+    void readAgain() {
+        outdated.addAll(nodes);
     }
 
     /** Whether a vote does not fit the chain, and must not be acted on. Names each such node once in the log. */

@@ -120,6 +120,15 @@ class RolledBackChainTest {
     }
 
     @Test
+    void aChainThatHaltsBelowTheMarkIsNotOnlyBlamedOnTheNode() {
+        rollBack();
+
+        LongStream.range(0, 70).forEach(second -> lookAt(RESTORED + 1));
+
+        assertThat(chain.seen().trouble()).contains("after " + (RESTORED + 1), "behind", "rolled back");
+    }
+
+    @Test
     void aNodeThatFallsBehindIsNoRollback() {
         LongStream.rangeClosed(RESTORED, TOP).forEach(this::lookAt);
 

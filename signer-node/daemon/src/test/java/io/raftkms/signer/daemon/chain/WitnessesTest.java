@@ -18,6 +18,8 @@ import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
@@ -66,6 +68,42 @@ class WitnessesTest {
 
         assertThat(chain.state().pausedForSecondSigner()).isTrue();
         assertThat(chain.commits("foreign")).isPositive();
+    }
+
+    /** @param heights how many heights the believed node goes through again and again */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void nodeThatRepeatsHeightsWithLaterTimesDoesNotHideASecondSigner(int heights) {
+        watch();
+
+        blocks(20, height -> {
+            rpc.times(any -> FakeNode.GENESIS.plusSeconds(FIRST).plusMillis(height));
+            reach(FIRST + height % heights, rpc);
+            chain.signElsewhere(height, relayed);
+            reach(height + 1, relayed);
+        });
+
+        assertThat(chain.state().pausedForSecondSigner()).isTrue();
+    }
+
+    @Test
+    void lookThatRunsDuringARollbackDeliversItsVotesAndIsRepeated() throws Exception {
+        List<Runnable> looks = new ArrayList<>();
+        ChainReaders readers = chain.readers(List.of(rpc.uri()), List.of(relayed.uri()));
+        Witnesses witnesses = Witnesses.of(readers.sources(CHAIN), readers, looks::add, chain.nanos::get);
+        chain.signElsewhere(FIRST - 1, relayed);
+        List<Long> offered = new ArrayList<>();
+
+        for (int look = 0; look < 3; look++) {
+            witnesses.look(List.of(chain.keyId), 2, height -> true, Duration.ZERO);
+            if (look == 0) {
+                witnesses.readAgain();
+            }
+            looks.remove(0).run();
+            witnesses.offer(sighting -> offered.add(sighting.vote().at().height()));
+        }
+
+        assertThat(offered).containsExactly(FIRST - 1, FIRST - 1);
     }
 
     @Test
