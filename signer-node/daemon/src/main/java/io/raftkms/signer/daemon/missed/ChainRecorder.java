@@ -36,6 +36,8 @@ import org.jspecify.annotations.NullMarked;
  * counted and logged only when the validator votes again, or after {@link #SETTLE_MS}.
  *
  * <p>After a rollback of the chain, the record continues at the first block that was replaced, which {@link RecordEnd} finds.
+ * A newer page replaces the older ones above it, so a node that is wrong could erase or hide the record. Therefore a block is
+ * ignored if it is dated in the future, or if it is far below both the record's end and the mark.
  */
 @NullMarked
 final class ChainRecorder {
@@ -47,6 +49,9 @@ final class ChainRecorder {
 
     /** Further misses of one run are stored without their details. */
     static final int DETAILED = 30;
+
+    /** How far the validators' clocks may be ahead of both this member's and the node's. */
+    static final long CLOCK_MARGIN_MS = 600_000;
 
     private static final long ASK_MS = 3_000;
 
@@ -62,6 +67,15 @@ final class ChainRecorder {
         boolean mayAsk();
 
         boolean mayRead();
+
+        /** This member's wall clock. */
+        long clockMs();
+
+        /** The time in the newest vote that the cluster has signed, which is by the node's clock; 0 if there is none. */
+        long signedMs();
+
+        /** The lowest mark of the chain's keys. */
+        long markHeight();
 
         /** The end of the record, from all members that answer. */
         BlockRecord latest();
@@ -110,6 +124,9 @@ final class ChainRecorder {
     /** This member's clock minus the chain's. A block can be read late, so the smallest difference counts. */
     private long readOffsetMs = Long.MAX_VALUE;
 
+    /** The most by which the node's clock was seen to be ahead of this member's. */
+    private long clockBehindMs;
+
     private long missedInARow;
     private boolean wasSyncing;
     private long askedMs;
@@ -131,11 +148,13 @@ final class ChainRecorder {
     }
 
     /**
-     * @param read the blocks that the commit watch has read since the last call
+     * @param blocks those that the commit watch has read since the last call
      * @param isSyncing whether RPC shows the validator's node syncing now
      */
-    void advance(List<ReadBlock> read, boolean isSyncing) throws InterruptedException {
+    void advance(List<ReadBlock> blocks, boolean isSyncing) throws InterruptedException {
         noteSyncing(isSyncing);
+        List<ReadBlock> read =
+                blocks.stream().filter(block -> !isInFuture(block)).toList();
         if (next == 0) {
             // Blocks that are dropped here will be read again, because they follow the end of the record.
             if (read.isEmpty() || !around.mayAsk()) {
@@ -153,6 +172,14 @@ final class ChainRecorder {
         }
         recent = stored.plus(
                 pages(Stream.concat(settled.stream(), provisional.stream()).toList()));
+    }
+
+    private boolean isInFuture(ReadBlock block) {
+        long aheadMs = block.timeMs() - around.clockMs();
+        if (aheadMs > CLOCK_MARGIN_MS) {
+            clockBehindMs = Math.max(clockBehindMs, around.signedMs() - around.clockMs());
+        }
+        return aheadMs > CLOCK_MARGIN_MS + clockBehindMs;
     }
 
     private void noteSyncing(boolean isSyncing) {
@@ -181,6 +208,9 @@ final class ChainRecorder {
     }
 
     private void offer(ReadBlock block) {
+        if (block.height() < next - MOST_BEHIND && block.height() < around.markHeight() - MOST_BEHIND) {
+            return;
+        }
         if (block.height() < next && taken.isOlderThan(block)) {
             goBackTo(block.height());
             ahead.clear();
@@ -254,6 +284,10 @@ final class ChainRecorder {
                 try {
                     block = around.read(next);
                 } catch (IOException unreadable) {
+                    skipIfHopeless();
+                    return;
+                }
+                if (isInFuture(block)) {
                     skipIfHopeless();
                     return;
                 }

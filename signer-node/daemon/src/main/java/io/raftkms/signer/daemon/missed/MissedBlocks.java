@@ -3,6 +3,8 @@ package io.raftkms.signer.daemon.missed;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.BlockStrip;
@@ -23,6 +25,7 @@ import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.signing.budget.RateLimit;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,6 +65,7 @@ public final class MissedBlocks {
     private final CommitWatch commits;
     private final MemberObserver observer;
     private final LongSupplier nanoTime;
+    private final Clock clock;
     private final SharedRecord shared;
     private final SharedWeek week;
     private final WeekReports weekReports;
@@ -95,6 +99,7 @@ public final class MissedBlocks {
         this.commits = commits;
         this.observer = observer;
         this.nanoTime = nanoTime;
+        this.clock = files.clock();
         this.fewQuestions = new RateLimit(IN_OVERLOAD, IN_OVERLOAD, nanoTime.getAsLong());
         this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
         this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
@@ -215,6 +220,34 @@ public final class MissedBlocks {
         }
 
         @Override
+        public long clockMs() {
+            return clock.millis();
+        }
+
+        @Override
+        public long signedMs() {
+            return keys().flatMap(key -> key.reservations().stream())
+                    .flatMap(signed -> CanonicalMessage.parse(signed.signBytes()).stream())
+                    .mapToLong(message -> message instanceof CanonicalMessage.CanonicalVote vote
+                            ? vote.timestamp().toEpochMilli()
+                            : 0)
+                    .reduce(0, Math::max);
+        }
+
+        @Override
+        public long markHeight() {
+            return keys().filter(key -> !key.sealed())
+                    .mapToLong(key -> key.mark().height())
+                    .min()
+                    .orElse(0);
+        }
+
+        private Stream<KeyState> keys() {
+            return member.ledger().keys().stream()
+                    .filter(key -> key.key().chainId().equals(chainId));
+        }
+
+        @Override
         public BlockRecord latest() {
             return shared.latest(chainId);
         }
@@ -223,11 +256,7 @@ public final class MissedBlocks {
         public ReadBlock read(long height) throws IOException, InterruptedException {
             return commits.skipped(chainId)
                     .orElseThrow(() -> new IOException("the chain has no RPC"))
-                    .read(
-                            height,
-                            member.ledger().keys().stream()
-                                    .filter(key -> key.key().chainId().equals(chainId))
-                                    .toList());
+                    .read(height, keys().toList());
         }
 
         @Override

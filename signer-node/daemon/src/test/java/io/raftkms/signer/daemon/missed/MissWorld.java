@@ -427,6 +427,21 @@ final class MissWorld implements ChainRecorder.Surroundings {
     }
 
     @Override
+    public long clockMs() {
+        return CHAIN_CLOCK + now;
+    }
+
+    @Override
+    public long signedMs() {
+        return 0;
+    }
+
+    @Override
+    public long markHeight() {
+        return nodeHeight;
+    }
+
+    @Override
     public BlockRecord latest() {
         return new BlockRecord(stored);
     }

@@ -36,6 +36,9 @@ class RollbackTest implements ChainRecorder.Surroundings {
     private final List<Asked> requests = new ArrayList<>();
     private long nowMs = 1_000_000;
     private ChainRecorder recorder = newRecorder();
+    private long clockBehindMs;
+    private long signedMs;
+    private long markHeight;
     private int reads;
     private int failingReads;
     private long earliest = 1;
@@ -109,11 +112,54 @@ class RollbackTest implements ChainRecorder.Surroundings {
         assertThat(week().stream().mapToLong(Stretch::voted).sum()).isEqualTo(END);
     }
 
+    @Test
+    void blocksFarBelowTheMarkReplaceTheRecordOnlyAfterALowering() throws InterruptedException {
+        long top = ChainRecorder.MOST_BEHIND + 100;
+        grow(top, BlockMark.SIGNED, true);
+        idle();
+        chain.tailMap(4L, false).clear();
+
+        grow(7, BlockMark.MISSED, true);
+        idle();
+        assertThat(latest().count(BlockMark::hasVote)).isEqualTo(top);
+
+        markHeight = 7;
+        grow(10, BlockMark.MISSED, true);
+        idle();
+        assertThat(latest().count(BlockMark::hasVote)).isEqualTo(4);
+        assertThat(latest().count(BlockMark.MISSED::equals)).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "86400000"})
+    void aBlockFromTheFutureHidesNoLaterBlockEvenIfTheMembersClockIsBehind(long behindMs) throws InterruptedException {
+        clockBehindMs = behindMs;
+        long futureMs = nowMs + 2 * ChainRecorder.CLOCK_MARGIN_MS;
+        recorder.advance(
+                List.of(new ReadBlock(
+                        TOP + 1, 0, BlockId.NIL, BlockMark.SIGNED, Optional.empty(), futureMs, 4, 0, "P")),
+                false);
+        idle();
+        grow(TOP + 10, BlockMark.SIGNED, true);
+        // An outage that lasts longer than the margin.
+        nowMs += ChainRecorder.CLOCK_MARGIN_MS;
+        grow(END, BlockMark.MISSED, true);
+        idle();
+
+        assertThat(stored).allMatch(page -> page.timeMs() != futureMs);
+        assertThat(latest().count(BlockMark::hasVote)).isEqualTo(TOP + 10);
+        assertThat(latest().count(BlockMark.MISSED::equals)).isEqualTo(END - TOP - 10);
+    }
+
     private void grow(long to, BlockMark mark, boolean watched) throws InterruptedException {
         for (long height = chain.size() + 1; height <= to; height++) {
             nowMs += 1000;
             Optional<KeyId> absent = Optional.of(MissWorld.KEY).filter(own -> !mark.hasVote());
             chain.put(height, new ReadBlock(height, 0, BlockId.NIL, mark, absent, nowMs, 4, 0, "P"));
+            if (mark.hasVote()) {
+                signedMs = nowMs;
+                markHeight = height;
+            }
             String code = mark.hasVote() ? null : ReasonCode.HEIGHT_REGRESSION.word();
             int key = RequestJournal.tag(MissWorld.KEY.publicKey());
             requests.add(new Asked(
@@ -161,6 +207,21 @@ class RollbackTest implements ChainRecorder.Surroundings {
     @Override
     public boolean mayRead() {
         return true;
+    }
+
+    @Override
+    public long clockMs() {
+        return nowMs - clockBehindMs;
+    }
+
+    @Override
+    public long signedMs() {
+        return signedMs;
+    }
+
+    @Override
+    public long markHeight() {
+        return markHeight;
     }
 
     @Override
