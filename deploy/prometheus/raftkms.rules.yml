@@ -401,7 +401,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
 
       - alert: RaftkmsCopiedKey
         expr: sum by (job, chain) (increase(raftkms_commits_total{result="foreign"}[1h])) > 0

@@ -829,7 +829,7 @@ tests:
               severity: warning
               job: raftkms
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+              summary: "raftkms refused to sign twice at one position. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
 
   - name: "RaftkmsConflict: once, and with the chain if a counter names it"
     interval: 15s
@@ -847,7 +847,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
 
   - name: "not RaftkmsConflict or RaftkmsProposalRefused: two declared nodes"
     interval: 15s
@@ -898,7 +898,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
       - alertname: RaftkmsProposalRefused
         eval_time: 5m
         exp_alerts:
@@ -933,13 +933,13 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
           - exp_labels:
               severity: warning
               job: relay
               chain: two
             exp_annotations:
-              summary: "relay refused to sign twice at one position of two. Run `sudo raftkms audit conflicts` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
+              summary: "relay refused to sign twice at one position of two. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
       - alertname: RaftkmsProposalRefused
         eval_time: 5m
         exp_alerts:
