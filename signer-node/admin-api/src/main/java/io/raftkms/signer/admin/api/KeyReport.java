@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.LedgerReport.Guessed;
 import io.raftkms.signer.admin.api.LedgerReport.Lowered;
@@ -26,6 +27,8 @@ import java.util.List;
  * @param recovering true while the key is paused only because its recovery is not finished; else null, and absent from the
  *     JSON
  * @param reservedHeight the height of the highest reservation that is kept; null, and absent from the JSON, if there is none
+ * @param openHeight while the mark is unconfirmed, the height up to which the key signs every vote, because an operator has
+ *     stated that the chain waits or is new; else null, and absent from the JSON
  */
 public record KeyReport(
         String chainId,
@@ -43,7 +46,8 @@ public record KeyReport(
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean recovering,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Long reservedHeight) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Long reservedHeight,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Long openHeight) {
     public static final String SEALED = "sealed";
 
     public static KeyReport of(KeyState key) {
@@ -66,7 +70,11 @@ public record KeyReport(
                 key.lacksStateFile() ? true : null,
                 key.pausedForSecondSigner() ? true : null,
                 key.pausedForRecovery() ? true : null,
-                key.reservations().isEmpty() ? null : key.recent().highest().height());
+                key.reservations().isEmpty() ? null : key.recent().highest().height(),
+                key.doubt()
+                        .filter(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN)
+                        .map(doubt -> Math.max(doubt.firstHeight(), doubt.votedHeight()) + 1)
+                        .orElse(null));
     }
 
     private static Long pausedFrom(KeyState key) {
@@ -74,6 +82,11 @@ public record KeyReport(
                 .filter(pause -> pause.fromHeight().isPresent())
                 .map(pause -> pause.fromHeight().getAsLong())
                 .orElse(null);
+    }
+
+    /** Whether a statement that the chain waits at this height would only repeat an earlier one. */
+    public boolean isOpenAt(long height) {
+        return openHeight != null && height <= openHeight;
     }
 
     public boolean sealed() {

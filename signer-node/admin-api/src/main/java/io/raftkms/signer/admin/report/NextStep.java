@@ -25,6 +25,7 @@ import java.util.Optional;
  * <tr><td>paused by a recovery<td>any<td>recover
  * <tr><td>paused<td>any<td>resume
  * <tr><td>mark at or above the open height<td>any<td>wait; pause, lower and resume are optional, and come with their risk
+ * <tr><td>unconfirmed, and stated to be waited for<td>at the stated height<td>only the restart
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
  * <tr><td>unconfirmed, no state file<td>no RPC<td>confirm with an RPC address
@@ -196,7 +197,21 @@ public record NextStep(
 
     /** For an unconfirmed mark. */
     public Advice unconfirmed() {
-        return aboveChain().orElseGet(() -> key.withoutStateFile() == null ? byChain() : withoutStateFile());
+        return aboveChain()
+                .or(this::alreadyOpen)
+                .orElseGet(() -> key.withoutStateFile() == null ? byChain() : withoutStateFile());
+    }
+
+    private Optional<Advice> alreadyOpen() {
+        return situation.haltedAt().stream()
+                .boxed()
+                .findFirst()
+                .or(this::asked)
+                .filter(key::isOpenAt)
+                .map(height -> Advice.of(
+                                "restart the node, because it never repeats a request that was refused. The key"
+                                        + " may now sign at height " + height)
+                        .then(restart()));
     }
 
     private Advice withoutStateFile() {

@@ -275,10 +275,11 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                 headline
                         + at
                         + link.unsigned().map(last -> ": " + last.sentence()).orElse("; the cause has been resolved"),
-                Advice.of(
-                                "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
-                                        + " block")
-                        .then(chain.restartIfWaiting()));
+                requests.beforeRepetition(link)
+                        .orElseGet(() -> Advice.of(
+                                        "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
+                                                + " block")
+                                .then(chain.restartIfWaiting())));
     }
 
     /** Links do not say which key they sign with, so with several keys on a chain only the marks show an idle one. */

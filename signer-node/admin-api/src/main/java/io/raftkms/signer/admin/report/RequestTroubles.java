@@ -126,6 +126,16 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
         return nextStep(key, situation(new Holder(HolderKind.THIS_MEMBER, report.self()), halted));
     }
 
+    /** Present if a restart of the node would not be enough, because the mark does not allow the vote that it lacks. */
+    Optional<Advice> beforeRepetition(HeldLink link) {
+        OptionalLong halted = waitsAt();
+        return chain.inUse().stream()
+                .filter(key -> key.unconfirmed() != null
+                        && link.askedHeight().filter(key::isOpenAt).isEmpty())
+                .findFirst()
+                .map(key -> nextStep(key, situation(link.holder(), halted)).unconfirmed());
+    }
+
     private NextStep nextStep(KeyReport key, Situation situation) {
         return new NextStep(
                 key,

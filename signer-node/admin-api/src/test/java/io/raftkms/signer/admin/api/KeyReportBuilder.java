@@ -81,6 +81,7 @@ public final class KeyReportBuilder {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

@@ -11,9 +11,11 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -86,6 +88,23 @@ class HaltAdviceTest {
         cluster.observe(10, false, 0.4, false);
 
         assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
+    }
+
+    @Test
+    void enrollmentAfterARefusalLeadsToTheStatementBeforeTheRestart() {
+        cluster.observed = List.of();
+        cluster.links.add(
+                new LinkFacts(ReportSketch.CHAIN, LOCAL, "admitted", 60, 1, VOTE, null, null, null, null, 20_000L));
+        cluster.keys.set(
+                0,
+                new KeyReportBuilder(ReportSketch.CHAIN, "ed25519", ReportSketch.KEY, ReportSketch.ADDRESS)
+                        .mark(new LedgerReport.Mark(9, 0, "precommit"))
+                        .state("enrolled")
+                        .unconfirmed(true)
+                        .build());
+
+        assertThat(cluster.line().remedies()).extracting(RemedyReport::action).containsExactly("run", "restart_node");
+        assertThat(cluster.line().remedies().get(0).arguments()).endsWith("--height", "9", "--chain-waits");
     }
 
     @Test

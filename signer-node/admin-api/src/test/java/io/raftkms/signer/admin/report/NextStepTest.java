@@ -47,6 +47,8 @@ class NextStepTest {
     @CsvSource(delimiter = '|', textBlock = """
                     500 | halted                              | restart_node
                     20  | halted unconfirmed                  | state raise --height 500 --chain-waits, restart_node
+                    500 | halted unconfirmed stated           | restart_node
+                    499 | halted unconfirmed stated           | state raise --height 500 --chain-waits, restart_node
                     500 | halted unconfirmed nofile           | chain take-over --chain-waits --state STATE_FILE, restart_node
                     500 | halted unconfirmed nofile recovered | state recover --chain-waits, restart_node
                     501 | halted unconfirmed                  | ''
@@ -180,7 +182,8 @@ class NextStepTest {
                 flag.apply("recovering"),
                 facts.contains("rolledback")
                         ? Long.valueOf(NEWEST + 60)
-                        : facts.matches(".*(signed|imported).*") ? Long.valueOf(NEWEST - 5) : null);
+                        : facts.matches(".*(signed|imported).*") ? Long.valueOf(NEWEST - 5) : null,
+                facts.contains("stated") ? Long.valueOf(height + 1) : null);
         Situation situation = new Situation(
                         "one",
                         "a.toml",

@@ -64,7 +64,8 @@ final class ReportSketch {
                 unconfirmed,
                 null,
                 recovering ? true : null,
-                reservations > 0 && !mark.position().endsHeight() ? mark.height() : null);
+                reservations > 0 && !mark.position().endsHeight() ? mark.height() : null,
+                null);
     }
 
     /** A connected link whose last request was signed, or refused for this reason. */

@@ -163,6 +163,7 @@ public final class SampleCluster {
                         null,
                         secondSigner,
                         null,
+                        null,
                         null));
         return this;
     }

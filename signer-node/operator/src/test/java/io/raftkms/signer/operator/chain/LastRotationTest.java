@@ -33,6 +33,6 @@ class LastRotationTest {
     private static KeyReport key(String chain, long height, String state) {
         LedgerReport.Mark mark = new LedgerReport.Mark(height, 0, "precommit");
         return new KeyReport(
-                chain, "ed25519", "", "", "", mark, 0, state, null, null, null, null, null, null, null, null);
+                chain, "ed25519", "", "", "", mark, 0, state, null, null, null, null, null, null, null, null, null);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.leader;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,14 +16,21 @@ import java.util.Set;
  *
  * <table>
  *   <caption>A request was refused as a conflict; the first matching row applies</caption>
+ *   <tr><td>the same link got the signature before the node restarted, and the request is a proposal<td>no alarm: a
+ *       node that replays its WAL builds its proposal again, with a new time
+ *   <tr><td>the same link got the signature before the node restarted, and the node began below the last signed
+ *       height<td>no alarm: the node or the chain was rolled back
  *   <tr><td>the node is undeclared, or the chain's only node<td>alarm
  *   <tr><td>the same node got the signature for that position<td>alarm
  *   <tr><td>an undeclared node got the signature<td>alarm
  *   <tr><td>another declared node got the signature, or an earlier leader released it<td>no alarm
  * </table>
  *
+ * <p>A node counts as restarted if its connection got no signature at that position or at a lower height. Two nodes
+ * that run side by side under one link name therefore still raise the alarm.
+ *
  * <p>A new leader does not know which node got an earlier signature. The member or relay that holds a link therefore
- * also checks the second row for its own node.
+ * also checks whether its own node got that signature.
  */
 public final class Contradictions {
     /** Twice the number of reservations that the ledger keeps. Only a kept reservation can cause a conflict. */
@@ -41,7 +49,13 @@ public final class Contradictions {
         void raise(String chainId, String link, HeightRoundStep at);
     }
 
+    private record Connection(String link, long number) {}
+
     private static final class Position {
+        final Set<Connection> signedOver = new HashSet<>();
+        /** The connections of nodes that were rolled back below this position. */
+        final Set<Connection> rolledBack = new HashSet<>();
+
         final Set<String> signedFor = new HashSet<>();
         boolean signedForUndeclared;
         /** A relay can send one request to several members, and the leader can also hold the link. */
@@ -59,20 +73,27 @@ public final class Contradictions {
         granted(
                 request.key().chainId(),
                 node.orElse(request.validator()),
+                new Connection(request.validator(), request.connection()),
                 request.reservation().at(),
                 node.isEmpty());
     }
 
     /** A link of this process has sent a signature to its node. */
-    public void grantedOnLink(String chainId, String link, HeightRoundStep at) {
-        granted(chainId, link, at, false);
+    public void grantedOnLink(String chainId, String link, long connection, HeightRoundStep at) {
+        granted(chainId, link, new Connection(link, connection), at, false);
     }
 
-    private synchronized void granted(String chainId, String node, HeightRoundStep at, boolean undeclared) {
+    private synchronized void granted(
+            String chainId, String node, Connection over, HeightRoundStep at, boolean undeclared) {
         Position position = position(chainId, at);
         position.signedForUndeclared |= undeclared;
-        if (position.signedFor.size() < NODES) {
-            position.signedFor.add(node);
+        addWithinLimit(position.signedFor, node);
+        addWithinLimit(position.signedOver, over);
+    }
+
+    private static <T> void addWithinLimit(Set<T> known, T node) {
+        if (known.size() < NODES) {
+            known.add(node);
         }
     }
 
@@ -85,14 +106,34 @@ public final class Contradictions {
                 && declared.senderOf(request)
                         .filter(node -> !position.signedFor.contains(node))
                         .isPresent();
-        return !normal && raise(chainId, request.validator(), at);
+        return !normal
+                && !followsRestart(chainId, new Connection(request.validator(), request.connection()), at)
+                && raise(chainId, request.validator(), at);
     }
 
     /** A link of this process has told its node of a conflict. */
-    public synchronized void conflictOnLink(String chainId, String link, HeightRoundStep at) {
-        if (position(chainId, at).signedFor.contains(link)) {
+    public synchronized void conflictOnLink(String chainId, String link, long connection, HeightRoundStep at) {
+        if (position(chainId, at).signedFor.contains(link)
+                && !followsRestart(chainId, new Connection(link, connection), at)) {
             raise(chainId, link, at);
         }
+    }
+
+    /** The first two rows of the table. */
+    private boolean followsRestart(String chainId, Connection over, HeightRoundStep at) {
+        Position position = position(chainId, at);
+        if (position.signedOver.stream().noneMatch(earlier -> earlier.link().equals(over.link()))) {
+            return false;
+        }
+        Map<HeightRoundStep, Position> known = chains.get(chainId);
+        boolean restarted = !position.signedOver.contains(over)
+                && known.entrySet().stream()
+                        .noneMatch(one -> one.getKey().height() < at.height()
+                                && one.getValue().signedOver.contains(over));
+        if (restarted && known.keySet().stream().anyMatch(later -> later.height() > at.height())) {
+            known.values().forEach(one -> addWithinLimit(one.rolledBack, over));
+        }
+        return position.rolledBack.contains(over) || (restarted && at.step() == Step.PROPOSAL);
     }
 
     private boolean raise(String chainId, String link, HeightRoundStep at) {
