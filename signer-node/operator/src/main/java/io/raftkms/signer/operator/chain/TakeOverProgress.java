@@ -50,6 +50,7 @@ public final class TakeOverProgress {
     private static final Duration CONNECT = Duration.ofMillis(1500);
 
     private static final int COMMITS = 5;
+    private static final String CONNECTED = "node connected";
 
     /** States that waiting does not end. */
     private static final Set<ChainState> STUCK = EnumSet.of(
@@ -226,8 +227,8 @@ public final class TakeOverProgress {
         List<LinkFacts> links = links(report, key.chainId());
         connected = isConnected(report, key.chainId());
         if (connected) {
-            once("node connected");
-        } else if (nodeIsDue) {
+            once(CONNECTED);
+        } else if (nodeIsDue && !said.contains(CONNECTED)) {
             once("no node is connected yet; check the node's settings, and start it");
             nodeSetup.forEach(this::once);
             links.stream()

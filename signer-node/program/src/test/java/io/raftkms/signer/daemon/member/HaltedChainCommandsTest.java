@@ -9,6 +9,7 @@ import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -89,6 +90,37 @@ class HaltedChainCommandsTest {
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
         assertThat(state().doubt()).isPresent();
+    }
+
+    @Test
+    void takeOverWithoutRpcPrintsACommandThatEnrollsTheKeyWithoutOpeningAHeight() {
+        String takeOver = "chain take-over " + TestMembers.CHAIN;
+        String options = " --no-wait --old-signer-stopped --height ";
+
+        assertThat(runAsIs(22, takeOver + " --no-wait")).contains("RK-2206", options + "HEIGHT");
+        runAsIs(0, takeOver + options + 500);
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(500));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
+        assertThat(state().paused()).isFalse();
+
+        runAsIs(0, takeOver + options + "500 --chain-waits");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+        runAsIs(0, takeOver + options + "500 --chain-waits");
+    }
+
+    @Test
+    void takeOverPrintsTheStateFileThatTmkmsHasLeft() throws Exception {
+        Path home = members.configuration(name).home();
+        Path file = Files.writeString(
+                home.resolve(TestMembers.CHAIN + "_priv_validator_state.json"),
+                "{\"height\":\"500\",\"round\":\"0\",\"step\":2,\"block_id\":null}");
+        String takeOver = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped";
+
+        assertThat(runAsIs(22, takeOver)).contains("RK-2206", "--old-signer-stopped --state " + file);
+        runAsIs(0, takeOver + " --state " + file);
+
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(500, 0, Step.PRECOMMIT));
     }
 
     @Test
