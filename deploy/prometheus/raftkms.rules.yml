@@ -134,9 +134,16 @@ groups:
 
       # Needs RPC. Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. The status has the same limit.
       # A single outage of less than two minutes leaves the range before the alert fires.
+      # The blocks that a takeover costs do not count. Members of older releases have no such series.
       - alert: RaftkmsMissingBlocks
         expr: >-
-          (sum by (job, chain) (increase(raftkms_commits_total{result=~"late|missing"}[5m])) > 2)
+          (
+            (
+              sum by (job, chain) (increase(raftkms_commits_total{result=~"late|missing"}[5m]))
+              - sum by (job, chain) (increase(raftkms_missed_blocks_total{cause="takeover"}[5m]))
+              or sum by (job, chain) (increase(raftkms_commits_total{result=~"late|missing"}[5m]))
+            ) > 2
+          )
           / sum by (job, chain) (increase(raftkms_commits_total{result=~"in_time|late|missing"}[5m])) >= 0.2
           and on (job, chain) raftkms:chain_in_use
           unless on (job, chain) raftkms:chain_stopped
@@ -186,17 +193,22 @@ groups:
 
       # Fires even if votes are being signed. A relay refuses some requests without asking a member.
       # The last two parts are for older releases. Their counters include the refusals that are normal with two nodes.
+      # A takeover refuses proposals until its mark is confirmed. Its blocks are counted a little later.
       - alert: RaftkmsProposalRefused
         expr: >-
-          sum by (job, chain) (increase(raftkms_lost_proposals_total[10m])) > 0
-          or on (chain)
-          sum by (job, chain) (increase(raftkms_relay_lost_proposals_total[10m])) > 0
-          or on (chain)
-          sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])
-          unless on (job, instance) last_over_time(raftkms_lost_proposals_total[10m])) > 0
-          or on (chain)
-          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])
-          unless on (job, instance) last_over_time(raftkms_relay_lost_proposals_total[10m])) > 0
+          (
+            sum by (job, chain) (increase(raftkms_lost_proposals_total[10m])) > 0
+            or on (chain)
+            sum by (job, chain) (increase(raftkms_relay_lost_proposals_total[10m])) > 0
+            or on (chain)
+            sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])
+            unless on (job, instance) last_over_time(raftkms_lost_proposals_total[10m])) > 0
+            or on (chain)
+            sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])
+            unless on (job, instance) last_over_time(raftkms_relay_lost_proposals_total[10m])) > 0
+          )
+          unless on (chain) increase(raftkms_missed_blocks_total{cause="takeover"}[10m]) > 0
+          unless on (chain) max_over_time(raftkms_chain_state{state="mark_unconfirmed"}[2m]) == 1
         labels:
           severity: warning
         annotations:

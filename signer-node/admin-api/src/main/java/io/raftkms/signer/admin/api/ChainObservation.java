@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param keys the enrolled keys that are not sealed
  * @param otherChain a node that reports another chain id, if that is part of the trouble; null from older releases
  * @param nodes null from older releases
+ * @param recent null from older releases, and before a commit was read
  */
 public record ChainObservation(
         String chainId,
@@ -32,9 +34,62 @@ public record ChainObservation(
         String trouble,
         List<KeyObservation> keys,
         @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain,
-        NodeFacts nodes) {
+        NodeFacts nodes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Tally recent) {
+    /** How many of the last {@code checked} blocks lack the validator's vote, whichever leader has read them. */
+    public record Tally(long missed, long checked) {}
+
     public ChainObservation {
         keys = keys == null ? List.of() : List.copyOf(keys);
+    }
+
+    /** Without a tally. */
+    public ChainObservation(
+            String chainId,
+            Long height,
+            Long blockAgeMillis,
+            Boolean halted,
+            Long waitsAt,
+            boolean haltCorroborated,
+            String trouble,
+            List<KeyObservation> keys,
+            OtherChain otherChain,
+            NodeFacts nodes) {
+        this(
+                chainId,
+                height,
+                blockAgeMillis,
+                halted,
+                waitsAt,
+                haltCorroborated,
+                trouble,
+                keys,
+                otherChain,
+                nodes,
+                null);
+    }
+
+    /** The same observation, with the tally of this strip. */
+    public ChainObservation counting(BlockStrip strip) {
+        List<BlockMark> marks = strip.marks()
+                .chars()
+                .mapToObj(symbol -> BlockMark.of((char) symbol))
+                .toList();
+        long missed = Collections.frequency(marks, BlockMark.MISSED);
+        Tally tally = new Tally(
+                missed, missed + marks.stream().filter(BlockMark::hasVote).count());
+        return new ChainObservation(
+                chainId,
+                height,
+                blockAgeMillis,
+                halted,
+                waitsAt,
+                haltCorroborated,
+                trouble,
+                keys,
+                otherChain,
+                nodes,
+                tally);
     }
 
     /** For a chain of whose nodes nothing else is known. */
@@ -72,6 +127,7 @@ public record ChainObservation(
      *     committed; 0 if the last such height is more than 100 blocks ago
      * @param gaps into how many separate rows the {@code missed} commits fall; 0 from older releases
      * @param presentInARow how many of the newest commits in a row have the key's vote, at most {@code blocksSeen}
+     * @param takeoverInARow how many of the {@code missedInARow} commits a takeover has cost; 0 from older releases
      */
     public record KeyObservation(
             String address,
@@ -85,5 +141,43 @@ public record ChainObservation(
             boolean votesNotCounted,
             @JsonProperty("proposals_lost_in_a_row") long proposalsLostInARow,
             int gaps,
-            @JsonProperty("present_in_a_row") int presentInARow) {}
+            @JsonProperty("present_in_a_row") int presentInARow,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonProperty("takeover_in_a_row")
+            long takeoverInARow) {
+        /** Without a takeover. */
+        public KeyObservation(
+                String address,
+                Boolean inValidatorSet,
+                Double votingShare,
+                int blocksSeen,
+                int missed,
+                int signedButMissing,
+                long missedInARow,
+                long signedButMissingInARow,
+                boolean votesNotCounted,
+                long proposalsLostInARow,
+                int gaps,
+                int presentInARow) {
+            this(
+                    address,
+                    inValidatorSet,
+                    votingShare,
+                    blocksSeen,
+                    missed,
+                    signedButMissing,
+                    missedInARow,
+                    signedButMissingInARow,
+                    votesNotCounted,
+                    proposalsLostInARow,
+                    gaps,
+                    presentInARow,
+                    0);
+        }
+
+        /** The newest misses in a row that no takeover explains. */
+        public long faultsInARow() {
+            return missedInARow - takeoverInARow;
+        }
+    }
 }

@@ -12,6 +12,8 @@ public enum MissCause {
     RELAY("relay or network"),
     CLUSTER("cluster"),
     NOT_INCLUDED("not included"),
+    /** No part has failed: the cluster was taking over from another signer. */
+    TAKEOVER("takeover"),
     UNKNOWN("unknown");
 
     private final String label;

@@ -24,6 +24,7 @@ public enum MissReason {
     SIGNED_IN_TIME(MissCause.NOT_INCLUDED, "the cluster signed in time"),
     OTHERS_MISSED(MissCause.NOT_INCLUDED, "other validators missed the block too, so there is nothing to repair"),
     LEFT_OUT(MissCause.NOT_INCLUDED, "the next proposer often leaves votes out, so there is nothing to repair"),
+    TAKEOVER(MissCause.TAKEOVER, "the cluster was taking over from the old signer, which costs a few blocks"),
     /** Takes the cause for which the node had to wait. */
     CATCHING_UP(MissCause.UNKNOWN, "the node was catching up after waiting for its signer"),
     NODE_UNREACHABLE(MissCause.UNKNOWN, "either the node or the network to it did not respond"),

@@ -81,6 +81,11 @@ public record MissRun(
         return size() <= 2 || (size() < 10 && size() <= to - from);
     }
 
+    /** Whether the losses are the ordinary cost of a takeover, and so no fault. */
+    public boolean ofTakeover() {
+        return cause.equals(MissCause.TAKEOVER.word());
+    }
+
     /** Whether the cause is a part that serves several chains. A refusal is about one chain's key. */
     public boolean shared() {
         return SHARED.contains(cause) && !reasons.contains(REFUSED);

@@ -32,8 +32,17 @@ public record WeekReport(
             long notSeen,
             Periods periods) {}
 
-    /** Numbers of blocks for each period, the oldest first. */
-    public record Periods(List<Long> voted, List<Long> missed, List<Long> outside, List<Long> notSeen) {}
+    /**
+     * Numbers of blocks for each period, the oldest first.
+     *
+     * @param takeover how many of the missed blocks a takeover has cost; null from older releases
+     */
+    public record Periods(
+            List<Long> voted,
+            List<Long> missed,
+            List<Long> outside,
+            List<Long> notSeen,
+            @Nullable List<Long> takeover) {}
 
     /**
      * One fault with all that it cost.

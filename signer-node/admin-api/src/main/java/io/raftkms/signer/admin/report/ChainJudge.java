@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.ChainObservation.Tally;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Miss;
@@ -134,9 +135,7 @@ final class ChainJudge {
     private ChainStatus judge() {
         Optional<ChainTrouble> trouble = trouble();
         Optional<Problem> why = trouble.map(found -> report.complete(found.why()));
-        Optional<KeyObservation> commits = chain.observedKeys().stream()
-                .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
-                .max(Comparator.comparing(KeyObservation::missed));
+        Optional<Tally> commits = tally();
         ChainState state = trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING);
         String reason =
                 trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null);
@@ -149,8 +148,8 @@ final class ChainJudge {
                 trouble.map(ChainTrouble::canSign).orElse(true),
                 position(trouble.isEmpty()).orElse(null),
                 chain.lastSignedMs().orElse(null),
-                commits.map(key -> (long) key.missed()).orElse(null),
-                commits.map(key -> (long) key.blocksSeen()).orElse(null),
+                commits.map(Tally::missed).orElse(null),
+                commits.map(Tally::checked).orElse(null),
                 chain.links().stream()
                         .map(HeldLink::nodeHost)
                         .distinct()
@@ -178,6 +177,17 @@ final class ChainJudge {
                 verdict(state, reason, waits) == Verdict.DOWN
                         && !why.map(misses::votesAgain).orElse(false),
                 misses.measured().map(Miss::cause).orElse(null));
+    }
+
+    /** Includes the blocks of earlier leaders, as the web UI's strip does. An older leader counts only its own. */
+    private Optional<Tally> tally() {
+        return chain.observedKeys().stream()
+                .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
+                .max(Comparator.comparing(KeyObservation::missed))
+                .map(key -> chain.observed()
+                        .map(ChainObservation::recent)
+                        .filter(all -> all.checked() >= key.blocksSeen())
+                        .orElseGet(() -> new Tally(key.missed(), key.blocksSeen())));
     }
 
     /** {@code OK} is a claim, so a new state does not compile without a decision here. */

@@ -33,7 +33,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
 
     /** A node that waits for its signer falls behind, and then looks stuck or idle. Only a wait in the present run explains that. */
     Optional<ChainTrouble> ofSigner() {
-        return within(key -> Math.min(key.missedInARow(), TELLING_BLOCKS))
+        return within(key -> Math.min(key.faultsInARow(), TELLING_BLOCKS))
                 .filter(miss -> blamesSigner() && reason(miss) != MissReason.CATCHING_UP)
                 .filter(miss -> chain.isAnswered() && chain.nodes().syncingAt() == null)
                 .flatMap(miss -> trouble());
@@ -81,7 +81,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
 
     private Optional<ChainTrouble> trouble() {
         return chain.observedKeys().stream()
-                .filter(key -> span(key) >= MISSED_IN_A_ROW)
+                .filter(key -> missesOften(key) || key.faultsInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
                 .map(this::trouble);
     }
@@ -126,7 +126,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
             case SLOW_KEY -> "check the key's device or the holders of its shares, and the connections to them";
             case REFUSED -> "if the refusals have ended, wait for three blocks. Otherwise read the leader's log";
             case SIGNED_IN_TIME -> "check the node's peers, clock and load; " + networks.ifFork();
-            case OTHERS_MISSED, LEFT_OUT -> "there is nothing to repair at this validator";
+            case OTHERS_MISSED, LEFT_OUT, TAKEOVER -> "there is nothing to repair at this validator";
             case CATCHING_UP -> "wait until the node has caught up. If this recurs, fix what the node waited for";
             case NODE_UNREACHABLE, NODE_OR_NETWORK -> "check both the node's log and its network to the members";
             case NOT_OBSERVED, NOT_READ -> "check that all members and relays run, and have the same release";

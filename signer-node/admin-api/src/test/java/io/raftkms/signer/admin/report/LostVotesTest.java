@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.LedgerReport;
@@ -90,6 +91,31 @@ class LostVotesTest {
 
         miss("cluster", null, null, "catching_up");
         assertThat(problem().code()).isEqualTo("node_stuck");
+    }
+
+    @Test
+    void onlyTheMissesAfterATakeoverAreAProblem() {
+        observe(
+                new KeyObservation(ReportSketch.ADDRESS, true, 0.1, 7, 7, 0, 7, 0, false, 0, 1, 0, 5),
+                NodeFacts.UNKNOWN);
+        assertThat(cluster.line().signs()).isTrue();
+        assertThat(cluster.line().missedBlocks()).isEqualTo(7);
+
+        observe(
+                new KeyObservation(ReportSketch.ADDRESS, true, 0.1, 8, 8, 0, 8, 0, false, 0, 1, 0, 5),
+                NodeFacts.UNKNOWN);
+        assertThat(problem().code()).isEqualTo("missed_blocks");
+    }
+
+    @Test
+    void countOfMissedBlocksOutlastsAFailover() {
+        observe(new KeyObservation(ReportSketch.ADDRESS, true, 0.1, 2, 0, 0, 0, 0, false, 0, 0, 2), NodeFacts.UNKNOWN);
+        assertThat(cluster.line().checkedBlocks()).as("from an older leader").isEqualTo(2);
+
+        cluster.observed = List.of(cluster.observed.get(0).counting(new BlockStrip(CHAIN, 199, "?.XXX....", 0)));
+
+        assertThat(cluster.line().missedBlocks()).isEqualTo(3);
+        assertThat(cluster.line().checkedBlocks()).isEqualTo(8);
     }
 
     @Test

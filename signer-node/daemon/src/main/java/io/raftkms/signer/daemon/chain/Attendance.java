@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether one key is in the validator set, and which commits lack its vote. Several commits in a row are a problem.
+ * Whether one key is in the validator set, and which commits lack its vote. Several commits in a row are a problem,
+ * unless a takeover explains them.
  * A validator outside the set misses nothing.
  */
 final class Attendance {
@@ -39,6 +40,7 @@ final class Attendance {
     private final String address;
     private final Deque<Vote> window = new ArrayDeque<>();
     private long missedInARow;
+    private long takeoverInARow;
     private long lateInARow;
     private long nilInARow;
     private long upTo;
@@ -56,7 +58,7 @@ final class Attendance {
      * @param set the validators at the commit's height, if they could be read
      * @return false if the validator was outside the set, so that nothing was counted
      */
-    boolean add(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
+    boolean add(Commit commit, CommitResult result, Optional<ValidatorSet> set, boolean inTakeover) {
         boolean present = commit.signers().contains(address);
         nilInARow = ReadBlock.markOf(commit, address, outside) == BlockMark.NIL ? nilInARow + 1 : 0;
         boolean wasOutside = outside;
@@ -75,6 +77,7 @@ final class Attendance {
             endRow();
         } else {
             missed(commit.height(), result == CommitResult.LATE);
+            takeoverInARow += inTakeover ? 1 : 0;
         }
         return true;
     }
@@ -95,6 +98,7 @@ final class Attendance {
 
     private void endRow() {
         missedInARow = 0;
+        takeoverInARow = 0;
         lateInARow = 0;
     }
 
@@ -112,7 +116,7 @@ final class Attendance {
 
     /** A problem while votes are missing. */
     Optional<Problem> warning() {
-        if (missedInARow < IN_A_ROW) {
+        if (missedInARow - takeoverInARow < IN_A_ROW) {
             return Optional.empty();
         }
         return Optional.of(ProblemKind.MISSED_BLOCKS.seen(
@@ -155,6 +159,7 @@ final class Attendance {
                 votesNotCounted,
                 proposalsLostInARow,
                 gaps,
-                presentInARow);
+                presentInARow,
+                takeoverInARow);
     }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
 final class BlockHistory {
     private final String chainId;
     private final LongSupplier nanoTime;
+    private final Takeovers takeovers;
     private final TreeMap<Long, BlockMark> marks = new TreeMap<>();
     private final Deque<ReadBlock> untaken = new ArrayDeque<>();
     private Map<KeyId, Optional<Lowering>> lowerings = Map.of();
@@ -37,6 +38,11 @@ final class BlockHistory {
     BlockHistory(String chainId, LongSupplier nanoTime) {
         this.chainId = chainId;
         this.nanoTime = nanoTime;
+        this.takeovers = new Takeovers(nanoTime);
+    }
+
+    Takeovers takeovers() {
+        return takeovers;
     }
 
     /**
@@ -46,6 +52,7 @@ final class BlockHistory {
      * @param keys this chain's keys in the ledger, also the sealed ones
      */
     synchronized void follow(List<KeyState> keys) {
+        takeovers.follow(keys);
         Map<KeyId, Optional<Lowering>> now = new HashMap<>();
         keys.stream().filter(key -> !key.sealed()).forEach(key -> now.put(key.key(), key.lowering()));
         boolean lowered = now.entrySet().stream()

@@ -486,7 +486,8 @@ final class ChainFollower {
             WatchedKey key = one.getKey();
             // An unfinished commit does not show that a vote was missed.
             boolean tells = commit.isFinal() || commit.signers().contains(key.address());
-            if (!tells || key.count(commit, one.getValue(), validators.set())) {
+            boolean inTakeover = history.takeovers().covers(Optional.of(key.key()), height);
+            if (!tells || key.count(commit, one.getValue(), validators.set(), inTakeover)) {
                 if (one.getValue() != CommitResult.FOREIGN && serving().isEmpty()) {
                     shared.counts().apply(chainId, one.getValue()).increment();
                 }

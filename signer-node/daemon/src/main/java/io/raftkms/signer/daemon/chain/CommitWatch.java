@@ -27,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +46,7 @@ public final class CommitWatch {
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainFollower> chains = new ConcurrentSkipListMap<>();
     private final Map<String, BlockHistory> histories = new ConcurrentSkipListMap<>();
+    private volatile Function<BlockStrip, Optional<BlockStrip>> completion = strip -> Optional.empty();
 
     /**
      * @param configured where this member's chains are read; a reload changes that
@@ -83,6 +85,11 @@ public final class CommitWatch {
         shared.budget().yieldWhile(overloaded);
     }
 
+    /** Lets the observations also count the blocks of earlier leaders, which this function adds to a strip. */
+    public void countWith(UnaryOperator<BlockStrip> record) {
+        completion = record.andThen(Optional::of);
+    }
+
     /** Problems for the status, in the order of the chains; none if nothing is wrong. */
     public List<Problem> warnings() {
         return Stream.concat(
@@ -96,7 +103,15 @@ public final class CommitWatch {
      * Calls no node, and any thread may ask.
      */
     public List<ChainObservation> observations() {
-        return observations(ChainFollower::observation);
+        return observations(chain -> chain.observation().map(this::withTally));
+    }
+
+    private ChainObservation withTally(ChainObservation seen) {
+        return Optional.ofNullable(histories.get(seen.chainId()))
+                .flatMap(BlockHistory::strip)
+                .flatMap(completion)
+                .map(seen::counting)
+                .orElse(seen);
     }
 
     /** As {@link #observations()}, but never from a node that only stands in. For whatever affects signing. */
@@ -136,6 +151,12 @@ public final class CommitWatch {
         return Optional.ofNullable(histories.get(chainId))
                 .map(BlockHistory::take)
                 .orElse(List.of());
+    }
+
+    /** Whether a {@linkplain Takeovers takeover} explains what the validator has missed at this block. */
+    public boolean isInTakeover(String chainId, ReadBlock block) {
+        BlockHistory history = histories.get(chainId);
+        return history != null && history.takeovers().covers(block.absent(), block.height());
     }
 
     /** Reads the blocks of a chain that were left out. Ask {@link #mayReadSkipped} before each block. */

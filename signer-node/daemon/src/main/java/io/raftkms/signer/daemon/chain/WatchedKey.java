@@ -118,14 +118,14 @@ final class WatchedKey {
      * @param set the validators at the commit's height, if they could be read
      * @return false if the validator was outside the set, so that nothing was counted
      */
-    boolean count(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
+    boolean count(Commit commit, CommitResult result, Optional<ValidatorSet> set, boolean inTakeover) {
         if (claim.isPresent() && ++sinceClaim > Attendance.WINDOW) {
             claim = Optional.empty();
         }
         if (commit.height() > abandonedUpTo) {
             proposals.add(commit);
         }
-        boolean inside = attendance.add(commit, result, set);
+        boolean inside = attendance.add(commit, result, set, inTakeover);
         if (!inside) {
             proposals.forget();
         }
@@ -254,7 +254,7 @@ final class WatchedKey {
     }
 
     /** In ascending order; without imported positions, guesses, and what was signed before a lowering. */
-    private static Stream<HeightRoundStep> signedHere(KeyState state) {
+    static Stream<HeightRoundStep> signedHere(KeyState state) {
         return state.reservations().stream()
                 .map(Reservation::at)
                 .filter(at -> at.compareTo(state.horizon()) > 0 && at.compareTo(state.mark()) <= 0);

@@ -77,6 +77,8 @@ final class ChainRecorder {
         /** The lowest mark of the chain's keys. */
         long markHeight();
 
+        boolean isInTakeover(ReadBlock block);
+
         /** The end of the record, from all members that answer. */
         BlockRecord latest();
 
@@ -363,7 +365,7 @@ final class ChainRecorder {
         Stream.concat(earlier.stream(), known.stream()).forEach(block -> byHeight.put(block.height(), block));
         provisional = new ArrayList<>();
         for (ReadBlock block : blocks) {
-            List<Miss> misses = judge.judge(block, byHeight);
+            List<Miss> misses = judge.judge(block, byHeight, around.isInTakeover(block));
             boolean certain = all
                     || !MissJudge.mayHaveMiss(block)
                     || (votesLeft >= VOTES_AFTER && pace.isExact())

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *       node's restart at noon.
  *   <li>A fault is not judged alike at every block. So an incident takes in a smaller one within its time and on its chains, if that
  *       is slight, has an unknown cause, or began together with a fault of several chains. Another chain's losses join only in the
- *       last case, and not if they have a cause of their own. The row still counts each cause.
+ *       last case, and not if they have a cause of their own. The row still counts each cause. A takeover keeps a row
+ *       of its own.
  *   <li>If a day has many slight incidents with one cause, they share a row. So do the smallest of too many incidents.
  * </ol>
  */
@@ -79,7 +80,9 @@ final class Incidents {
             long nearMs = MissRun.NEAR_MS + run.blockMs();
             if (run.startMs() < sum.startMs() - nearMs
                     || run.endMs() > sum.endMs() + nearMs
-                    || run.notSeen() + sum.notSeen() > 0) {
+                    || run.notSeen() + sum.notSeen() > 0
+                    || run.ofTakeover()
+                    || sum.ofTakeover()) {
                 return false;
             }
             boolean unknown = MissCause.ofWord(run.cause()) == MissCause.UNKNOWN;

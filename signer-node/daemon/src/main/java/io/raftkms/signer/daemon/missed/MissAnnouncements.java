@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Counts the missed blocks that this member has judged, and logs one line for each run with one cause. */
 @NullMarked
@@ -42,7 +43,7 @@ final class MissAnnouncements {
                         ? "has been missing blocks since block " + run.from()
                         : (run.from() == run.to() ? "missed block " : "missed blocks ") + run.heights();
             }
-            LOG.atWarn()
+            LOG.atLevel(cause == MissCause.TAKEOVER ? Level.INFO : Level.WARN)
                     .addKeyValue("cause", run.cause())
                     .log(
                             "chain {}: the validator {}. Cause: {} ({})",

@@ -27,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <table>
  * <caption>The first row that applies decides</caption>
+ * <tr><td>the block is part of a takeover<td>takeover
  * <tr><td>the request was refused, and not merely for being late<td>cluster
  * <tr><td>the signature was made in time, or many other validators were late too<td>not included; node if it stopped right afterwards
  * <tr><td>the node did not listen, was syncing, or hung before and after another part's fault<td>node
@@ -93,9 +94,16 @@ final class MissJudge {
     }
 
     /** @param read the blocks by height, for this block's neighbours */
-    List<Miss> judge(ReadBlock block, Map<Long, ReadBlock> read) {
+    List<Miss> judge(ReadBlock block, Map<Long, ReadBlock> read, boolean inTakeover) {
         List<Miss> misses = new ArrayList<>();
         Optional<ReadBlock> before = Optional.ofNullable(read.get(block.height() - 1));
+        if (inTakeover) {
+            MissFinding takeover = MissFinding.of(MissReason.TAKEOVER);
+            lostProposal(block, before).ifPresent(lost -> misses.add(lost.miss(Miss.PROPOSAL, takeover)));
+            block.absent().ifPresent(key -> misses.add(vote(block).miss(Miss.BLOCK, takeover)));
+            fault = Optional.empty();
+            return misses;
+        }
         lostProposal(block, before)
                 .ifPresent(lost -> misses.add(
                         lost.miss(Miss.PROPOSAL, lost.whyFailed().orElse(MissFinding.of(MissReason.SIGNED_IN_TIME)))));

@@ -107,6 +107,7 @@ public final class MissedBlocks {
         this.weekReports =
                 new WeekReports(week, id -> !readers.sources(id).isEmpty(), files.clock(), nanoTime, threads);
         this.announcements = new MissAnnouncements(metrics);
+        commits.countWith(this::complete);
     }
 
     /** Answers the other members, until the result is closed. */
@@ -145,9 +146,11 @@ public final class MissedBlocks {
 
     /** The commit watch's strips, with the causes and with the blocks of earlier leaders. */
     public List<BlockStrip> strips() {
-        return commits.blocks().stream()
-                .map(strip -> recent(strip.chainId()).complete(strip))
-                .toList();
+        return commits.blocks().stream().map(this::complete).toList();
+    }
+
+    private BlockStrip complete(BlockStrip strip) {
+        return recent(strip.chainId()).complete(strip);
     }
 
     /** The miss that explains a chain's latest losses. Empty unless this member leads. Cheap, and for any thread. */
@@ -240,6 +243,11 @@ public final class MissedBlocks {
                     .mapToLong(key -> key.mark().height())
                     .min()
                     .orElse(0);
+        }
+
+        @Override
+        public boolean isInTakeover(ReadBlock block) {
+            return commits.isInTakeover(chainId, block);
         }
 
         private Stream<KeyState> keys() {

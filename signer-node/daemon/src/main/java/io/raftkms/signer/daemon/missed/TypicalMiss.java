@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.missed;
 
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.MissReason;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ final class TypicalMiss {
     static Optional<Miss> of(BlockRecord record) {
         List<Miss> byBlock = record.pages().stream()
                 .flatMap(page -> page.misses().stream())
-                .filter(miss -> miss.kind().equals(Miss.BLOCK))
+                .filter(miss -> miss.kind().equals(Miss.BLOCK) && !miss.cause().equals(MissCause.TAKEOVER.word()))
                 .sorted(Comparator.comparingLong(Miss::to).reversed())
                 .flatMap(miss ->
                         Collections.nCopies((int) Math.min(SCATTERED, miss.to() - miss.from() + 1), miss).stream())

@@ -129,7 +129,8 @@ final class WeekReports {
                             byPeriod(stretches, Stretch::voted, sinceMs),
                             byPeriod(stretches, Stretch::missed, sinceMs),
                             byPeriod(stretches, Stretch::outside, sinceMs),
-                            notSeen(runs, sinceMs))));
+                            notSeen(runs, sinceMs),
+                            byPeriod(stretches, WeekReports::ofTakeover, sinceMs))));
         }
         return new WeekReport(
                 Incidents.time(sinceMs), PERIOD_MS, chains, Incidents.of(hits, chains.size()), all.unreachable());
@@ -139,6 +140,13 @@ final class WeekReports {
         long[] sums = new long[PERIODS];
         stretches.forEach(one -> sums[period(one.endMs(), sinceMs)] += count.applyAsLong(one));
         return LongStream.of(sums).boxed().toList();
+    }
+
+    private static long ofTakeover(Stretch stretch) {
+        return stretch.runs().stream()
+                .filter(MissRun::ofTakeover)
+                .mapToLong(MissRun::blocks)
+                .sum();
     }
 
     /** Spreads each gap evenly over its time. */

@@ -186,7 +186,7 @@ class AggregatedCommitsTest {
             assertThat(watched.claim()).isPresent();
             Commit commit = new Commit(
                     height, 0, Requests.BLOCK, NOW, Map.of(watched.address(), Optional.empty()), true, 1, "", "");
-            watched.count(commit, WatchedKey.CommitResult.IN_TIME, Optional.empty());
+            watched.count(commit, WatchedKey.CommitResult.IN_TIME, Optional.empty(), false);
         }
 
         assertThat(watched.claim()).isEmpty();

@@ -18,6 +18,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.NodeFacts;
@@ -117,6 +118,18 @@ class ChainObservationTest {
 
         member.follow(FakeMember.B, 2);
         assertThat(watch.observations()).isEmpty();
+    }
+
+    @Test
+    void tallyIncludesTheBlocksOfEarlierLeaders() throws Exception {
+        watch.countWith(own ->
+                new BlockStrip(CHAIN, own.height(), "?-.XPn" + own.marks().replace("?", ""), 0));
+        lookAt(100);
+        lookAt(104);
+
+        assertThat(seen().recent()).isEqualTo(new ChainObservation.Tally(5, 8));
+        assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
+                .isEqualTo(seen());
     }
 
     @Test

@@ -195,6 +195,10 @@ final class WatchedChain implements AutoCloseable {
         return watch.takeBlocks(CHAIN);
     }
 
+    boolean isInTakeover(ReadBlock block) {
+        return watch.isInTakeover(CHAIN, block);
+    }
+
     List<String> warnings() {
         return watch.warnings().stream().map(Problem::line).toList();
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.missed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -417,6 +418,32 @@ class MissCausesTest {
                 .singleElement()
                 .asString()
                 .contains("Cause: " + cause);
+    }
+
+    @Test
+    void aTakeoverBlamesNoPartAndLogsNoWarning() throws InterruptedException {
+        MissWorld world = signing();
+        long last = world.height() + 5;
+        world.takeoverUpTo = last;
+        world.run(Fault.PAUSED, 8_000);
+        world.run(Fault.NONE, 20_000);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(MissAnnouncements.class);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            world.stored.forEach(new MissAnnouncements(new SignerMetrics())::announce);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(world.rows())
+                .extracting(Miss::cause, Miss::to)
+                .containsExactly(tuple("takeover", last), tuple("cluster", last + 3));
+        assertThat(TypicalMiss.of(world.record())).map(Miss::cause).contains("cluster");
+        assertThat(lines.list)
+                .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.WARN))
+                .hasSize(1);
     }
 
     private static MissWorld signing() throws InterruptedException {

@@ -109,6 +109,7 @@ final class MissWorld implements ChainRecorder.Surroundings {
 
     boolean timestamps = true;
     long earliest = 1;
+    long takeoverUpTo;
     /** The node proposes at this height, and the chain decides in the next round for another block. */
     long lostProposal;
 
@@ -439,6 +440,11 @@ final class MissWorld implements ChainRecorder.Surroundings {
     @Override
     public long markHeight() {
         return nodeHeight;
+    }
+
+    @Override
+    public boolean isInTakeover(ReadBlock block) {
+        return block.height() <= takeoverUpTo;
     }
 
     @Override

@@ -225,6 +225,11 @@ class RollbackTest implements ChainRecorder.Surroundings {
     }
 
     @Override
+    public boolean isInTakeover(ReadBlock block) {
+        return false;
+    }
+
+    @Override
     public BlockRecord latest() {
         return new BlockRecord(stored);
     }

@@ -95,6 +95,20 @@ class WeekTest {
     }
 
     @Test
+    void aTakeoverHidesNoMissAfterIt() throws IOException {
+        LongFunction<MissReason> takeover = during(110, 10, MissReason.TAKEOVER);
+        store("a", pages(1, 1, 300, ago -> ago == 100 ? MissReason.ASKED_LATE : takeover.apply(ago)));
+
+        WeekReport report = report(1);
+
+        assertThat(report.incidents())
+                .extracting(Incident::cause, Incident::blocks)
+                .containsExactly(tuple("node", 1L), tuple("takeover", 10L));
+        assertThat(report.chains().get(0).periods().missed()).endsWith(11L);
+        assertThat(report.chains().get(0).periods().takeover()).endsWith(10L);
+    }
+
+    @Test
     void theLastBlockOfAnOutageStaysInItsRowWhateverItsCause() throws IOException {
         LongFunction<MissReason> outage = during(200, 100, MissReason.RELAY_SILENT);
         store("a", pages(1, 1, 300, ago -> ago == 100 ? MissReason.SIGNED_IN_TIME : outage.apply(ago)));

@@ -145,7 +145,7 @@ class ChainMissedCommandTest {
 
     private static WeekReport.Chain chain(String id, RecordState state, String since) {
         return new WeekReport.Chain(
-                id, state, since, 0, 0, 0, 0, new WeekReport.Periods(List.of(), List.of(), List.of(), List.of()));
+                id, state, since, 0, 0, 0, 0, new WeekReport.Periods(List.of(), List.of(), List.of(), List.of(), null));
     }
 
     private static WeekReport.Incident incident(List<String> ids) {

@@ -24,6 +24,7 @@ const CAUSES = new Map([
   ['relay', 'relay or network'],
   ['cluster', 'cluster'],
   ['not_included', 'signed but not included'],
+  ['takeover', 'takeover'],
 ]);
 
 /** @param {string} word */
@@ -104,6 +105,8 @@ export function showBlocks(place, chain, strip) {
     shape.dataset.mark = mark?.style ?? 'none';
     const height = first + index - empty;
     const cause = strip.causes?.[height];
+    // A takeover is no fault, so its marks keep their shape but are not red.
+    shape.style.setProperty('--bad', cause === 'takeover' ? 'var(--quiet)' : '');
     const why = cause === undefined ? '' : `. Cause: ${causeName(cause)}`;
     shape.title = mark === undefined ? '' : `Block ${number(height)}: ${mark.name}${why}`;
   });

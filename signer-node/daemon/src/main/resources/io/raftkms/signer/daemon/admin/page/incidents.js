@@ -51,7 +51,7 @@ function row(incident, wanted) {
   const lasted = duration(1000 * Math.max(1, Math.round(incident.duration_ms / 1000)));
   return [
     dayAndTime(Date.parse(incident.time)),
-    incident.ongoing ? { text: `${lasted}, ongoing`, shade: 'bad' } : lasted,
+    incident.ongoing && incident.cause !== 'takeover' ? { text: `${lasted}, ongoing`, shade: 'bad' } : lasted,
     others === 0 ? names : `${names} (also hit ${others} more)`,
     ...(incident.not_seen > 0
       ? ['?', '?', 'not seen', `no member has a record of ${counted(sum('not_seen'), 'block')}`]

@@ -36,7 +36,7 @@
  *     blocks: Strip[]}} Live
  *
  * @typedef {{state: string, age_ms: number | null, problem: string | null}} RecordState
- * @typedef {{voted: number[], missed: number[], outside: number[], not_seen: number[]}} Periods
+ * @typedef {{voted: number[], missed: number[], outside: number[], not_seen: number[], takeover?: number[]}} Periods
  * @typedef {{chain_id: string, record: RecordState, since: string | null, voted: number, missed: number,
  *     not_seen: number, periods: Periods}} ChainWeek
  * @typedef {{chain_id: string, from: number, to: number, blocks: number, proposals: number, not_seen: number}} Loss

@@ -8,7 +8,7 @@ const TAIL = 7;
 const NAMED = 4;
 
 const LEVELS = new Map([
-  ['clean', 'none missed'],
+  ['clean', 'none missed to a fault'],
   ['few', 'under 1 % missed'],
   ['many', '1 % or more'],
   ['partly', 'partly seen'],
@@ -85,18 +85,20 @@ function totals(past) {
  * @param {number} at
  * @param {boolean} stopped whether the record has stopped
  */
-function period({ voted, missed, outside, not_seen }, at, stopped) {
+function period({ voted, missed, outside, not_seen, takeover }, at, stopped) {
+  const expected = takeover?.[at] ?? 0;
   const due = voted[at] + missed[at];
   const cutShort = stopped && due > 0 && [voted, missed, outside].every(counts => !counts.slice(at + 1).some(Boolean));
   const parts = [
     due > 0 && `${number(missed[at])} of ${counted(due, 'block')} missed`,
+    expected > 0 && `${number(expected)} of them in a takeover`,
     outside[at] > 0 && `${number(outside[at])} outside the validator set`,
     not_seen[at] > 0 && `${number(not_seen[at])} not seen`,
     cutShort && 'then the record stopped',
   ];
   const text = parts.filter(Boolean).join(', ') || 'not seen';
-  if (missed[at] > 0) {
-    return [missed[at] * 100 < due ? 'few' : 'many', text];
+  if (missed[at] > expected) {
+    return [(missed[at] - expected) * 100 < due ? 'few' : 'many', text];
   }
   if (outside[at] > 0) {
     return ['outside', text];
