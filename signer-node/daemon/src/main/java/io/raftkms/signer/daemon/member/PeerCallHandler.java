@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -111,13 +112,18 @@ final class PeerCallHandler implements PeerHandler {
         if (!served.isDone()) {
             return admittedAtStart.test(relay);
         }
-        boolean admitted = served.join().relays().admits(relay);
-        if (!admitted) {
+        RelayCalls relays = served.join().relays();
+        if (relays.admits(relay)) {
+            return true;
+        }
+        if (relays.awaitsAdmission(relay)) {
+            unlessRepeated("a caller waits to be admitted as relay " + relay.name(), text -> LOG.info("{}", text));
+        } else {
             refused(
                     MessageCode.RELAY_NOT_ADMITTED,
                     "A caller claims to be relay " + relay.name() + ", but its key is not admitted under that name");
         }
-        return admitted;
+        return false;
     }
 
     /** Passes a cancellation on, which {@code thenCompose} would not. */
@@ -142,6 +148,10 @@ final class PeerCallHandler implements PeerHandler {
 
     @Override
     public void refused(MessageCode fault, String detail) {
+        unlessRepeated(detail, text -> LOG.warn("{} {}", fault, text));
+    }
+
+    private void unlessRepeated(String detail, Consumer<String> log) {
         String text = detail.replaceAll("\\p{Cntrl}", "?");
         text = text.substring(0, Math.min(text.length(), LONGEST_TEXT));
         long now = System.nanoTime();
@@ -153,6 +163,6 @@ final class PeerCallHandler implements PeerHandler {
             told.clear();
         }
         told.put(text, now);
-        LOG.warn("{} {}", fault, text);
+        log.accept(text);
     }
 }

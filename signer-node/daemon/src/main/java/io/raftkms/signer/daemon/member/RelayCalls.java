@@ -24,6 +24,7 @@ import io.raftkms.signer.marks.rpc.RelayQuestions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,10 @@ final class RelayCalls {
      */
     private static final int MOST_BYTES = 256 * 1024;
 
+    private static final Duration SET_UP = Duration.ofMinutes(15);
+    /** Any caller can make up names. Those beyond this number are reported at once. */
+    private static final int MOST_WAITING = 100;
+
     /** @param bytes length of the report as JSON */
     private record Heard(RelayIdentity identity, RelayReport relay, int bytes, long atNanos) {}
 
@@ -66,6 +71,8 @@ final class RelayCalls {
     private final LongSupplier nanoTime;
     /** The one that was heard longest ago comes first. */
     private final Map<List<Object>, Heard> heard = new LinkedHashMap<>();
+    /** By the relay's name, in nanoseconds. */
+    private final Map<String, Long> firstRefused = new HashMap<>();
 
     /**
      * @param shownKeys the keys of this member that validator nodes may see
@@ -96,6 +103,19 @@ final class RelayCalls {
     /** Whether an operator has admitted the relay's key under its name. */
     boolean admits(RelayIdentity relay) {
         return grants.isAdmitted(relay);
+    }
+
+    /**
+     * Whether a refusal is part of the normal set-up, in which a relay starts before an operator admits it. That holds
+     * only for a new name, and only for a while.
+     */
+    synchronized boolean awaitsAdmission(RelayIdentity relay) {
+        long now = nanoTime.getAsLong();
+        if (grants.isNew(relay) && firstRefused.size() < MOST_WAITING) {
+            firstRefused.putIfAbsent(relay.name(), now);
+        }
+        Long first = firstRefused.get(relay.name());
+        return grants.isNew(relay) && first != null && now - first < SET_UP.toNanos();
     }
 
     /** The relay as a reader of its nodes' RPC; empty if it may not ask for anything. */

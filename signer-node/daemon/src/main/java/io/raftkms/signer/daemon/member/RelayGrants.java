@@ -42,6 +42,12 @@ final class RelayGrants implements RelayRights {
                 .isPresent();
     }
 
+    /** Whether no relay of this name was ever admitted or revoked. */
+    boolean isNew(RelayIdentity relay) {
+        return definitions.relay(relay.name()).isEmpty()
+                && revoked.apply(relay.name()).isEmpty();
+    }
+
     @Override
     public Optional<String> whyBarred(RelayIdentity relay) {
         return revoked.apply(relay.name())

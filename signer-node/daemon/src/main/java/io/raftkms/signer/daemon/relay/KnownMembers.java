@@ -391,10 +391,20 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     private MemberTrouble troubleOf(SocketAddressText address) {
         return new MemberTrouble("relay " + identity.name(), address, probe, nanoTime, this::whileOpen, seen -> {
-            if (voters.contains(address)) {
+            if (awaitsAdmission(seen)) {
+                LOG.info("the member at {} has not admitted this relay. To do: {}", address, advice(seen));
+            } else if (voters.contains(address)) {
                 LOG.warn("{}. To do: {}", seen.sentence(), advice(seen));
             }
         });
+    }
+
+    /** A new relay starts before an operator admits it. It has never had an answer, so it knows no chain. */
+    private boolean awaitsAdmission(ConnectionDiagnosis seen) {
+        return seen.stage() == ConnectionStage.CERTIFICATE_REFUSED
+                && identity.selfSigned()
+                && firstAnswerNanos.isEmpty()
+                && chains.isEmpty();
     }
 
     private synchronized void whileOpen(Runnable task) {

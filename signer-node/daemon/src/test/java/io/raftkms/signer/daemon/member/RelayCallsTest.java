@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** What a member tells relays, and what it remembers of them. */
@@ -41,6 +42,7 @@ class RelayCallsTest {
 
     private final Set<String> revoked = new HashSet<>();
     private final Map<String, Network> networks = new HashMap<>();
+    private final AtomicLong nanos = new AtomicLong();
     private final RelayCalls calls = new RelayCalls(
             new FakeMember(),
             Duration.ofSeconds(1),
@@ -52,7 +54,20 @@ class RelayCallsTest {
             () -> true,
             page -> {},
             Clock.fixed(NOW, ZoneOffset.UTC),
-            () -> 0);
+            nanos::get);
+
+    @Test
+    void onlyANewRelayAwaitsAdmissionAndOnlyForAWhile() {
+        RelayIdentity fresh = new RelayIdentity("new", List.of(), Instant.MAX, "ab".repeat(32), true);
+        RelayIdentity barred = new RelayIdentity("old", List.of(), Instant.MAX, "cd".repeat(32), true);
+        revoked.add("old");
+
+        assertThat(calls.awaitsAdmission(fresh)).isTrue();
+        assertThat(calls.awaitsAdmission(barred)).isFalse();
+
+        nanos.addAndGet(Duration.ofMinutes(15).toNanos());
+        assertThat(calls.awaitsAdmission(fresh)).isFalse();
+    }
 
     @Test
     void namesTheMembersAndOnlyTheKeysOfTheRelaysChains() {

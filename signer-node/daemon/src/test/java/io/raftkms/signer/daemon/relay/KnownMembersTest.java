@@ -2,6 +2,10 @@ package io.raftkms.signer.daemon.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.peer.MemberReply;
@@ -309,6 +313,27 @@ class KnownMembersTest {
         answer("a", 1, said(true, 1, List.of("a:1"), KEY));
         probes.get(2).complete(ConnectionStage.REFUSED);
         assertThat(members.states()).containsExactly(new RelayState.Member("a:1", "a", "CONNECTED", null, null));
+    }
+
+    @Test
+    void warnsOfARefusalOnlyAfterItsAdmission() throws IOException {
+        Logger logger = (Logger) KnownMembers.LOG;
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            start("", "a:1");
+            answer("a", 1, ToRelay.refusing("a", "no"));
+            answer("a", 1, said(true, 1, List.of("a:1"), KEY));
+            assertThat(lines.list).isEmpty();
+
+            answer("a", 1, ToRelay.refusing("a", "no"));
+            assertThat(lines.list).hasSize(1);
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
     }
 
     @Test
