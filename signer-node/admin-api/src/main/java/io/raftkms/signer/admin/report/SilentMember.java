@@ -4,7 +4,6 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,10 +21,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
         Connections connections = report.assessment().connections();
         Diagnoses seen = connections.to(member);
         String silence = "no answer from " + member.address() + (seen.isEmpty() ? "" : "; " + seen.sentence());
-        Advice cure = seen.isEmpty() ? Connections.unprobed(List.of(member.name())) : seen.advice();
-        Advice start = seen.fitStoppedMembers()
-                ? Advice.of(cure, ". If its host or disk is lost, see docs/members.md#replace-a-member")
-                : cure;
+        Advice start = cure(seen);
         Optional<ClusterReport.Member> added = report.answering().stream()
                 .filter(one -> one.facts().arrival() != null)
                 .filter(one -> !member.listener() && report.voters().size() % 2 == 0)
@@ -57,5 +53,20 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
                 "unless " + member.name() + " is meant to stay a member, do not start it. Repeat the" + " replacement"
                         + where,
                 replace);
+    }
+
+    /** If the member looks stopped, the operator gets one step. The rarer causes are left to the doctor. */
+    private Advice cure(Diagnoses seen) {
+        Remedy start = Remedy.startMember(member.name());
+        if (seen.isEmpty() || seen.advice().remedies().contains(start)) {
+            return Advice.of(
+                            "on its host, run systemctl start raftkms. If that does not help, check its disk and"
+                                    + " connections there: ",
+                            Remedy.run("doctor").onMember(member.name()).asOptional())
+                    .then(start);
+        }
+        return seen.fitStoppedMembers()
+                ? Advice.of(seen.advice(), ". If its host is lost, see docs/members.md#replace-a-member")
+                : seen.advice();
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.signer.operator.doctor.FindingLevel;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +55,9 @@ public final class DoctorCommand extends BaseCommand {
 
     private static void print(List<Finding> findings, PrintWriter out) {
         Table table = new Table("%-5s %-14s %s");
-        for (Finding finding : findings) {
+        // The last lines are those that stay on the screen.
+        for (Finding finding :
+                findings.stream().sorted(Comparator.comparing(Finding::level)).toList()) {
             List<String> lines = finding.text().lines().toList();
             table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.get(0));
             lines.stream().skip(1).forEach(more -> table.row("", "", more));

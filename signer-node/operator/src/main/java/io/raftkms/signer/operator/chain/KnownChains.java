@@ -292,7 +292,7 @@ final class KnownChains {
     }
 
     List<NodeSteps.NodeLine> nodeLines(ChainDefinition chain) {
-        return new NodeSteps(resolve(chain)).lines();
+        return new NodeSteps(resolve(chain), enrolled(chain).isPresent()).lines();
     }
 
     /** The lines for the nodes that a change adds. */

@@ -58,9 +58,16 @@ public final class NodeSteps {
 
     private final ResolvedChain chain;
     private final Network network;
+    private final boolean coversContainers;
 
     public NodeSteps(ResolvedChain chain) {
+        this(chain, true);
+    }
+
+    /** @param coversContainers false if a takeover is still to come, whose steps cover them */
+    NodeSteps(ResolvedChain chain, boolean coversContainers) {
         this.chain = chain;
+        this.coversContainers = coversContainers;
         this.network = chain.nodeNetwork();
     }
 
@@ -88,10 +95,7 @@ public final class NodeSteps {
                     "In the node's firewall, allow only the members to reach that port. A port that Docker publishes bypasses ufw.");
         }
         // A node that the signer cannot reach exits at every start, and the old signer is stopped by then.
-        String first = lines().stream().anyMatch(line -> line.note() != null)
-                ? "Read all steps before you stop anything, above all if the node runs in a container.\n"
-                : "";
-        return first
+        return "Read all steps before you stop anything.\n"
                 + IntStream.range(0, steps.size())
                         .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
                         .collect(Collectors.joining("\n"));
@@ -147,7 +151,7 @@ public final class NodeSteps {
                 "the host of " + relay,
                 "tcp://" + new SocketAddressText(LOOPBACK, node.port()),
                 identityNote(relay, ValidatorSettings.DEFAULT_SECRET_KEY),
-                containerNote(LOOPBACK, node.port()) + rpc);
+                coversContainers ? containerNote(LOOPBACK, node.port()) + rpc : null);
     }
 
     /** A published port does not lead to the container's loopback. Without an address, Docker publishes it to everyone. */
@@ -161,7 +165,7 @@ public final class NodeSteps {
             return line("this member's host", node.address().toString());
         }
         String listens = tcp.listenAddress().host();
-        String container = listens.equals(ANY_ADDRESS) ? null : containerNote(listens, tcp.port());
+        String container = !coversContainers || listens.equals(ANY_ADDRESS) ? null : containerNote(listens, tcp.port());
         if (!tcp.isNoise()) {
             return line(
                     tcp.host(),

@@ -45,14 +45,14 @@ final class BundleNote {
 
     private boolean due;
 
-    /** A follower's ledger may not show the first key yet. */
-    private Optional<String> enrolledChain = Optional.empty();
+    /** The chain and the public key that the command has enrolled for the first time. */
+    private Optional<String> newKey = Optional.empty();
 
     void heard(AdminRoute<?, ?> route, Object request, Object answer) {
         if (outdates(route, request, answer)) {
             due = true;
-            if (answer instanceof EnrolmentReport enrolled) {
-                enrolledChain = Optional.of(enrolled.chainId());
+            if (answer instanceof EnrolmentReport enrolled && EnrolmentReport.ENROL.equals(enrolled.action())) {
+                newKey = Optional.of(enrolled.chainId() + "/" + enrolled.publicKey());
             }
         }
     }
@@ -61,8 +61,11 @@ final class BundleNote {
         return due;
     }
 
-    /** The line for the operator. Empty while no key is enrolled, because no recovery can use such a bundle. */
+    /** The line for the operator. Empty unless a key was enrolled before, because no bundle can exist until then. */
     Optional<String> line(List<KeyReport> keys, Configuration member, Instant now) {
+        if (keys.stream().allMatch(key -> newKey.equals(Optional.of(key.chainId() + "/" + key.publicKey())))) {
+            return Optional.empty();
+        }
         // A bundle covers all chains, but the command has to name one key.
         return keys.stream()
                 .min(Comparator.comparing(key -> key.state().equals(KeyReport.SEALED)))
@@ -74,11 +77,11 @@ final class BundleNote {
                                         > 1,
                                 "--public-key",
                                 key.publicKey()))
-                .or(() -> enrolledChain.map(chain -> export(chain, now)))
-                .map(command -> "note: a recovery from an older bundle would lack this change. Export a new bundle"
-                        + (member.isKeyless()
-                                ? " on a member with keys: " + command
-                                : ": " + command.at(member.file())));
+                .map(command ->
+                        "note: if you keep a bundle for disaster recovery, it lacks this change. Export a new bundle"
+                                + (member.isKeyless()
+                                        ? " on a member with keys: " + command
+                                        : ": " + command.at(member.file())));
     }
 
     private static Remedy export(String chainId, Instant now) {

@@ -51,7 +51,9 @@ class NodeStepsTest {
         assertThat(steps.lines().get(1).note())
                 .as("this node listens on 0.0.0.0 anyway")
                 .doesNotContain("container");
-        assertThat(steps.switchOver()).containsSubsequence("container", "1. ", "-p 127.0.0.1:27101:27101");
+        assertThat(steps.switchOver())
+                .containsOnlyOnce("container")
+                .containsSubsequence("Read all steps", "1. ", "-p 127.0.0.1:27101:27101");
     }
 
     @Test

@@ -30,6 +30,7 @@ import io.raftkms.signer.home.definitions.SignedDefinition;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.PushedKeys;
 import io.raftkms.signer.marks.export.StatementSigner;
+import io.raftkms.signer.operator.doctor.FindingLevel;
 import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
@@ -84,6 +85,11 @@ class DoctorCommandTest {
                 .anyMatch(line -> line.matches("[A-Z]+ clock .*"))
                 .anyMatch(line -> line.matches("[A-Z]+ open files .*"))
                 .anyMatch(line -> line.matches("PASS runtime .*Java .*"));
+        assertThat(run.out()
+                        .lines()
+                        .filter(line -> line.matches("(PASS|WARN|FAIL) .*"))
+                        .map(line -> FindingLevel.valueOf(line.substring(0, 4))))
+                .isSorted();
         // The disk of this machine may deserve a FAIL.
         assertThat(run.exitCode() == 0).isEqualTo(run.out().lines().noneMatch(line -> line.startsWith("FAIL")));
     }

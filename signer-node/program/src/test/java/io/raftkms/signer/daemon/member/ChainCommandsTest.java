@@ -63,7 +63,8 @@ class ChainCommandsTest {
         assertThat(works("chain list")).doesNotContain("two");
         assertThat(works(add))
                 .contains("two was added", "priv_validator_laddr = \"tcp://127.0.0.1:27101\"")
-                .contains("raftkms chain take-over two -c " + scene.file("a"), "raftkms relay init host --member ");
+                .contains("raftkms chain take-over two -c " + scene.file("a"), "raftkms relay init host --member ")
+                .doesNotContain("container", "double_sign_check_height");
         soon().untilAsserted(() -> assertThat(works("chain list"))
                 .containsPattern("(?m)^two +prepared +cluster +a,b +host:27101$")
                 .containsPattern("(?m)^" + CHAIN + " .* file +a,b ")

@@ -31,7 +31,8 @@ class OutdatedBundleTest {
         String admit = "cluster relay admit one --fingerprint " + "ab".repeat(32);
         String set = "chain set " + CHAIN + " --max-height 900";
 
-        outdates("state init --new-chain --chain-id " + CHAIN);
+        // No bundle can exist before the first key.
+        keeps("state init --new-chain --chain-id " + CHAIN);
         outdates("chain adopt --yes");
         keeps(set + " --dry-run");
         outdates(set);
