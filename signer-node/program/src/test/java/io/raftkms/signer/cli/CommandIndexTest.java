@@ -2,6 +2,7 @@ package io.raftkms.signer.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.signer.cli.console.Paragraph;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.program.Program;
@@ -36,6 +37,37 @@ class CommandIndexTest {
                 .containsExactlyInAnyOrderElementsOf(command.getSubcommands().keySet());
         assertThat(CommandIndex.tasks(command)).allMatch(task -> help.contains("\n" + task.title() + ":\n"));
         assertThat(CommandIndex.tasks(command)).map(CommandIndex.Task::title).endsWith(CommandIndex.OLDER);
+    }
+
+    @Test
+    void programWithoutArgumentsListsItsCommands(@TempDir Path directory) {
+        CommandRun bare = CommandRun.in(directory);
+
+        assertThat(bare.exitCode()).isEqualTo(2);
+        assertThat(bare.err()).endsWith(CommandRun.in(directory, "--help").out());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {60, 80, 120})
+    void helpBreaksNoCommand(int width) {
+        assertWholeCommands(Program.commandLine(Environment.ofProcess()).setUsageHelpWidth(width), width);
+    }
+
+    @Test
+    void noCommandOfTheProgramIsWrapped() {
+        assertThat(Program.commandLine(Environment.ofProcess()).getSubcommands().keySet())
+                .allMatch(name -> Paragraph.wrap("raftkms " + name + " -c FILE", 10, "", "")
+                                .size()
+                        == 1);
+    }
+
+    private static void assertWholeCommands(CommandLine command, int width) {
+        assertThat(command.getUsageMessage(CommandLine.Help.Ansi.OFF).lines())
+                .as(command.getCommandSpec().qualifiedName())
+                .allMatch(line -> line.chars().filter(one -> one == '`').count() % 2 == 0)
+                .allMatch(line ->
+                        line.length() <= Math.max(80, width) || line.strip().matches("\\S*`.*`\\S*|\\S+"));
+        command.getSubcommands().values().forEach(each -> assertWholeCommands(each, width));
     }
 
     @Test

@@ -73,7 +73,7 @@ final class OlderWarnings {
                         .map(code -> "unless this message says what to do, follow the steps for " + code
                                 + " in docs/reference/messages.md")
                         .orElse("follow this message"),
-                ". For details, read the log of " + member + " (journalctl -u raftkms), and run there: ",
+                ". For details, run journalctl -u raftkms on " + member + ", and then: ",
                 Remedy.run("doctor").onMember(member).asOptional());
     }
 

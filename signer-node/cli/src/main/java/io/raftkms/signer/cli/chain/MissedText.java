@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.RecordState;
 import io.raftkms.signer.admin.api.WeekReport;
+import io.raftkms.signer.cli.console.Paragraph;
 import io.raftkms.signer.operator.text.Table;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -201,14 +202,6 @@ final class MissedText {
     }
 
     static List<String> wrapped(String indent, String text) {
-        List<String> lines = new ArrayList<>();
-        String rest = text;
-        while (indent.length() + rest.length() > WIDTH && rest.contains(" ")) {
-            int end = Math.max(rest.indexOf(' '), rest.lastIndexOf(' ', WIDTH - indent.length()));
-            lines.add(indent + rest.substring(0, end));
-            rest = rest.substring(end + 1);
-        }
-        lines.add(indent + rest);
-        return lines;
+        return Paragraph.wrap(text, WIDTH, indent, indent);
     }
 }

@@ -37,6 +37,7 @@ public final class CommandTree {
         CommandLine commandLine = new CommandLine(root, factory);
         commands.forEach(command -> commandLine.addSubcommand(new CommandLine(command, factory)));
         ExitHelp.insertNumbers(commandLine);
+        HelpLayout.addTo(commandLine);
         ChainArgument.addTo(commandLine, environment.directory());
         commandLine.setExecutionStrategy(parsed -> {
             int exitCode = run(parsed, environment);

@@ -16,6 +16,10 @@ public final class TerminalScreen implements AutoCloseable {
     public static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 
     public static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
+    private static final String WRAP = "\u001b[?7h";
+    private static final String NO_WRAP = "\u001b[?7l";
+    private static final String HOME = "\u001b[H";
+    private static final String NEXT_ROW = "\r\u001b[B";
     private static final String CLEAR_LINE = "\u001b[K";
     private static final String CLEAR_REST = "\u001b[J";
 
@@ -50,17 +54,21 @@ public final class TerminalScreen implements AutoCloseable {
     }
 
     /**
-     * Replaces the page. Each line goes to a place of its own, so a page that is longer than the terminal loses its
-     * end and not its beginning.
+     * Replaces the page. Moving the cursor down never scrolls, so a page that is longer than the terminal loses its end
+     * and not its beginning. Long lines are cut, except those with a command: the terminal continues them in the next
+     * row, and copies them as one line.
      */
     public synchronized void draw(List<String> lines) {
         if (left) {
             return;
         }
-        for (int i = 0; i < lines.size(); i++) {
+        String start = HOME;
+        for (String line : lines) {
             // Errors of a validator node are among the text.
-            String plain = lines.get(i).replaceAll("\\p{Cntrl}", " ");
-            out.print("\u001b[" + (i + 1) + ";1H" + plain + CLEAR_LINE);
+            String plain = line.replaceAll("\\p{Cntrl}", " ");
+            // Without the space, clearing the line would erase a character in the last column.
+            out.print(start + (Paragraph.hasCommand(plain) ? WRAP + plain + " " + NO_WRAP : plain) + CLEAR_LINE);
+            start = NEXT_ROW;
         }
         out.print(CLEAR_REST);
         out.flush();

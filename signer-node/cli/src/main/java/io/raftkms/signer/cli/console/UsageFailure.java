@@ -27,6 +27,7 @@ final class UsageFailure {
     private final ParameterException failure;
     private final CommandLine command;
     private final Optional<String> unmatched;
+    private final boolean bare;
     private final Path directory;
     private final Supplier<CommandLine> whole;
 
@@ -34,6 +35,7 @@ final class UsageFailure {
         this.failure = failure;
         this.command = failure.getCommandLine();
         this.unmatched = unmatched(failure, arguments);
+        this.bare = arguments.isEmpty();
         this.directory = directory;
         this.whole = whole;
     }
@@ -59,7 +61,11 @@ final class UsageFailure {
     void print(PrintWriter err) {
         err.println(MessageCode.USAGE.code() + " " + message());
         unmatched.flatMap(this::meant).ifPresent(meant -> err.println("  Did you mean " + meant + "?"));
-        err.println("  To do: run `" + name(command) + " --help` to see the usage.");
+        if (bare) {
+            command.usage(err);
+        } else {
+            err.println("  To do: run `" + name(command) + " --help` to see the usage.");
+        }
         err.flush();
     }
 

@@ -3,19 +3,17 @@ package io.raftkms.signer.cli.status;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
-import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
+import io.raftkms.signer.cli.console.Paragraph;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,20 +26,13 @@ final class OverviewText {
     private static final int WIDTH = 79;
 
     private static final String INDENT = "  ";
-    /** Stands for a space at which no line may end. */
-    private static final char GLUE = '\u00a0';
-    /** Older members and some warnings send a command only as the end of a sentence. */
-    private static final Pattern LAST_COMMAND = Pattern.compile("(?:^|(?<=: ))raftkms [a-z](?:(?![.,;:] ).)*$");
 
     private final Overview overview;
     private final Map<String, ChainStatus> chains;
-    private final boolean wholeCommands;
 
-    /** @param wholeCommands whether a long command stays on one line, so that it can be pasted; {@code top} cuts long lines */
-    OverviewText(ClusterReport report, Overview overview, boolean wholeCommands) {
+    OverviewText(ClusterReport report, Overview overview) {
         this.overview = overview;
         this.chains = report.chains().stream().collect(Collectors.toMap(ChainStatus::chainId, chain -> chain));
-        this.wholeCommands = wholeCommands;
     }
 
     List<String> head() {
@@ -96,14 +87,14 @@ final class OverviewText {
         ProblemReport first = group.get(0);
         List<String> lines = new ArrayList<>(List.of(""));
         if (first.chainId() == null) {
-            lines.addAll(wrapped("", title(first), first));
+            lines.addAll(wrapped("", title(first)));
         } else {
             lines.add(title(first));
-            lines.addAll(wrapped(INDENT, first.cause(), first));
+            lines.addAll(wrapped(INDENT, first.cause()));
         }
-        lines.addAll(wrapped(INDENT, "to do: " + first.next(), first));
+        lines.addAll(wrapped(INDENT, "to do: " + first.next()));
         if (group.size() > 1) {
-            lines.addAll(wrapped(INDENT, others(group), first));
+            lines.addAll(wrapped(INDENT, others(group)));
         }
         return lines;
     }
@@ -120,7 +111,10 @@ final class OverviewText {
         String more = group.size() == 1 ? "" : " (and " + (group.size() - 1) + " more)";
         String title = title(group.get(0));
         int room = WIDTH - more.length();
-        return (title.length() <= room ? title : title.substring(0, room - 3) + "...") + more;
+        return (title.length() <= room
+                        ? title
+                        : Paragraph.wrap(title, room - 4, "", "").get(0) + " ...")
+                + more;
     }
 
     /** {@code likewise 39 more: juno-1, osmosis-1, ...}: one row, unless the chains lose votes. */
@@ -157,32 +151,7 @@ final class OverviewText {
         return Optional.ofNullable(name).filter(own -> !own.equals(shown));
     }
 
-    private List<String> wrapped(String indent, String text, ProblemReport problem) {
-        List<String> lines = new ArrayList<>();
-        StringBuilder line = new StringBuilder(indent);
-        String separator = "";
-        for (String word : (wholeCommands ? glued(text, problem) : text).split(" ", -1)) {
-            if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                lines.add(line.toString());
-                line = new StringBuilder(indent + INDENT);
-                separator = "";
-            }
-            line.append(separator).append(word.replace(GLUE, ' '));
-            separator = " ";
-        }
-        lines.add(line.toString());
-        return lines;
-    }
-
-    private static String glued(String text, ProblemReport problem) {
-        String glued = LAST_COMMAND
-                .matcher(text)
-                .replaceAll(command -> Matcher.quoteReplacement(command.group().replace(' ', GLUE)));
-        for (RemedyReport remedy : problem.remedies()) {
-            if (!remedy.command().isEmpty()) {
-                glued = glued.replace(remedy.line(), remedy.line().replace(' ', GLUE));
-            }
-        }
-        return glued;
+    private static List<String> wrapped(String indent, String text) {
+        return Paragraph.wrap(text, WIDTH, indent, indent + INDENT);
     }
 }

@@ -127,7 +127,7 @@ public final class StatusCommand extends BaseCommand {
     }
 
     static List<String> lines(ClusterReport report, Overview overview) {
-        OverviewText text = new OverviewText(report, overview, true);
+        OverviewText text = new OverviewText(report, overview);
         List<String> lines = new ArrayList<>(text.head());
         lines.addAll(text.problems(ROWS - lines.size()));
         return lines;

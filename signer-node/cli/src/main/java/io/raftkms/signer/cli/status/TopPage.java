@@ -25,7 +25,7 @@ final class TopPage {
     private TopPage() {}
 
     static List<String> of(ClusterReport report, AnswersReport answers, List<BlockStrip> blocks) {
-        OverviewText overview = new OverviewText(report, report.overview(), false);
+        OverviewText overview = new OverviewText(report, report.overview());
         List<String> page = new ArrayList<>(overview.head());
         page.add(lastMinute(answers));
         page.addAll(overview.problems(PROBLEM_ROWS));

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.sudo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.signer.cli.console.Paragraph;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -31,5 +32,28 @@ class SudoAdviceTest {
         out.flush();
 
         assertThat(printed).hasToString(marked.replace("#", "sudo "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "raftkms chain take-over hub-1 -c '/a home. Old, too/raftkms.toml' --out . --yes",
+                "raftkms status",
+                "systemctl start raftkms-relay"
+            })
+    void wrappedTextKeepsItsCommandsWholeAtEveryWidth(String command) {
+        String text = "if the member is stopped, run " + command + ". Then raftkms uses the key again. If not, run `"
+                + command + "` there, or wait for a minute and try: " + command;
+        for (int width = 20; width <= 160; width++) {
+            StringWriter printed = new StringWriter();
+            PrintWriter out = SudoAdvice.before(List.of("chain", "status"), new PrintWriter(printed));
+
+            Paragraph.wrap(text, width, "", "  ").forEach(out::println);
+
+            String whole = "sudo " + command;
+            int most = Math.max(width, ("  `" + whole + "`").length());
+            assertThat(printed.toString()).as("width " + width).containsSubsequence(whole, whole, whole);
+            assertThat(printed.toString().lines()).allMatch(line -> line.length() <= most);
+        }
     }
 }

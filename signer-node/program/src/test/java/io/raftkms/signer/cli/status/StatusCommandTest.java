@@ -39,6 +39,8 @@ class StatusCommandTest {
         assertThat(List.of(ok, degraded, down)).map(CommandRun::exitCode).containsExactly(0, 26, 25);
         assertThat(ok.out()).startsWith("OK: 40 of 40 ").hasLineCount(2);
         assertThat(degraded.out()).startsWith("DEGRADED: 40 of 40 ").contains("member c", "systemctl start raftkms");
+        assertThat(degraded.out().substring(degraded.out().indexOf("to do: ")).split("\\s+", -1))
+                .hasSizeLessThan(30);
         assertThat(down.out()).startsWith("DOWN: 39 of 40 ").containsSubsequence("chain-7", "member c");
     }
 
@@ -173,7 +175,7 @@ class StatusCommandTest {
                 .refuse("chain-4", "height regression: asked 6/0/prevote, last height 7");
         ClusterReport report = forty.report();
 
-        List<String> lines = new OverviewText(report, report.overview(), false).problems(12);
+        List<String> lines = new OverviewText(report, report.overview()).problems(12);
 
         assertThat(String.join(" ", lines).split("[ ,:]+")).containsAll(forty.chains());
         assertThat(lines).filteredOn(line -> line.startsWith("  to do: ")).hasSize(5);

@@ -190,6 +190,16 @@ class TopCommandTest {
     }
 
     @Test
+    void terminalContinuesOnlyTheLinesWithACommand() {
+        String advice = "  run: raftkms chain take-over hub-1 -c /" + "long/".repeat(20) + "raftkms.toml";
+        try (TerminalScreen screen = new TerminalScreen(new PrintWriter(terminal))) {
+            screen.draw(List.of("SIGNING", advice, "a table"));
+        }
+
+        assertThat(terminal.toString()).containsOnlyOnce("\u001b[?7h ").contains("\u001b[?7h" + advice + " \u001b[?7l");
+    }
+
+    @Test
     void textFromElsewhereCannotSteerTheTerminal() {
         try (TerminalScreen screen = new TerminalScreen(new PrintWriter(terminal))) {
             screen.draw(List.of("error: \u001b]0;title\u0007"));
