@@ -48,7 +48,8 @@ final class ChainAddCommand extends ChangingCommand<ChainAddition.Result> {
     @Option(
             names = "--from",
             paramLabel = "PATH",
-            description = "Import chains, keys and nodes from a tmkms.toml, or from the home of a Horcrux cosigner.")
+            description =
+                    "Import chains, keys and nodes from a tmkms.toml, or from the home of a single member or of a Horcrux cosigner.")
     private Path from;
 
     @Mixin

@@ -51,7 +51,7 @@ public final class ConfigCommand extends CommandGroup {
                 ExitHelp.FILE + "the file, or a configured key file, is missing or unreadable",
                 ExitHelp.KEY + "a configured key file cannot be used",
                 ExitHelp.TLS + "a configured TLS file cannot be used",
-                ExitHelp.STATE + "the home has no identity yet: run raftkms init"
+                ExitHelp.STATE + "the member's data is missing"
             })
     static final class ConfigCheckCommand extends BaseCommand {
         @Parameters(paramLabel = "FILE", arity = "0..1", description = "The configuration file, as with -c.")

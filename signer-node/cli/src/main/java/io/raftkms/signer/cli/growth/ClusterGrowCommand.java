@@ -46,6 +46,14 @@ import picocli.CommandLine.Option;
             "Run this command on the member's host. The command creates the home directories of a new"
                     + " cluster with the same keys, chains and validator nodes. Then it seals every key on the old"
                     + " member, exports the state for the new cluster, and prints the remaining steps.",
+            "`chain add --from` and a takeover replace a single member with fewer missed blocks. See"
+                    + " docs/replace-tmkms.md.",
+            "Nothing is signed from the seal until the new cluster has imported the state, so copy the homes first,"
+                    + " with --prepare. If your validator has a third of the voting power or more, stop its node for"
+                    + " that time, because a node never repeats a refused request. The new members connect to the"
+                    + " node directly, so they must reach its signer port.",
+            "To run a new member as a service, move its home to /var/lib/raftkms, and run `systemctl enable --now"
+                    + " raftkms`. When the new cluster signs, store the ca directory offline.",
             "If the command is interrupted, you can safely run it again with the same arguments."
                     + " The new cluster can sign with a key only after the old member has sealed that key."
         },
@@ -235,8 +243,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             out.println("  6. Shred the old member's home directory and " + Text.shellWord(directory)
                     + " on this host. Keep the new ca directory, every home directory that a new member uses, and"
                     + " every key file that a new raftkms.toml refers to.");
-            out.println(
-                    "To run the members as services, use the commands in docs/other-setups.md#grow-to-three-members instead.");
+            out.println("To run the members as services, see `" + Remedy.named("cluster grow --help") + "`.");
         }
 
         /** The import commands, in the order of the keys in the ledger. */

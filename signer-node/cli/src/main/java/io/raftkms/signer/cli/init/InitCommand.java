@@ -6,16 +6,23 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.cli.options.NewClusterCommand;
+import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.operator.homes.KnownNetwork;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import io.raftkms.signer.operator.homes.NewChain;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.NewClusterReport;
 import io.raftkms.signer.operator.init.SingleMember;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -81,7 +88,7 @@ public final class InitCommand extends BaseCommand {
                         "--chain-id and --network apply only to a new home; edit " + kept.file() + " instead"));
         result.print(made.report(), out -> {
             chains.forEach(chain -> chain.network().notes().forEach(out::println));
-            print(made.report(), made.newConfiguration(), made.signedBefore(), out);
+            print(made, out);
         });
         return ExitCode.OK.code();
     }
@@ -113,32 +120,39 @@ public final class InitCommand extends BaseCommand {
                 .toList();
     }
 
-    private static void print(SingleMember.Report made, boolean newConfiguration, boolean signed, PrintWriter out) {
-        Path file = Path.of(made.configuration());
-        made.written().forEach(path -> out.println("Written: " + path));
-        if (!newConfiguration) {
-            out.println("Kept:    " + file);
+    private void print(SingleMember made, PrintWriter out) {
+        Path file = Path.of(made.report().configuration());
+        Configuration configuration = ConfigurationOption.read(environment, file);
+        List<String> steps = new ArrayList<>();
+        for (KeySettings key : configuration.keys()) {
+            if (key instanceof SoftsignSettings softsign && Files.notExists(softsign.path())) {
+                steps.add("Import the node's key:\n  "
+                        + Remedy.local("softsign import").with("priv_validator_key.json", softsign.path()));
+            }
         }
-        if (made.noise().isEmpty()) {
-            made.peerIds().forEach(id -> out.println("Peer id: " + id + " (only a node on noise:// needs it)"));
+        if (made.newConfiguration()) {
+            steps.add("In " + file + ", check the chain id, and set addr to the node's priv_validator_laddr.");
         }
-        made.noise().forEach(admission -> out.println(admission.text()));
-        out.println("Next:");
-        if (newConfiguration) {
-            out.println("  edit " + file + ": set addr in each [[validator]] table");
-            out.println("  import the key: "
-                    + Remedy.local("softsign import")
-                            .with("priv_validator_key.json", file.resolveSibling("secrets/CHAIN-ID-consensus.key")));
+        steps.add((made.newConfiguration() ? "Start the member" : "Stop and disable tmkms. Then start the member")
+                + ":\n  " + Remedy.run("start").at(file));
+        if (made.newConfiguration()) {
+            steps.add("Set priv_validator_laddr in the node's config.toml, and restart the node.");
         }
-        out.println("  " + Remedy.local("config check").with(file));
-        out.println("  " + Remedy.run("start").at(file));
+        if (made.signedBefore()) {
+            steps.add("A member has signed in this home before, so never import an old state file. The status shows"
+                    + " the command that enrolls the key:\n  "
+                    + Remedy.run("status").at(file));
+        } else {
+            configuration
+                    .chains()
+                    .forEach(chain -> steps.add("Take " + chain.id() + " over:\n  "
+                            + Remedy.run("chain take-over").with(chain.id()).at(file)));
+        }
         out.println(
-                signed
-                        ? "  A member has signed in this home before. Never import an old state"
-                                + " file. Once the member is running, `" + Remedy.named("status")
-                                + "` shows the"
-                                + " command that enrolls the key"
-                        : "  then enroll the key: see `" + Remedy.named("state import --help") + "` and `"
-                                + Remedy.named("state init --help") + "`");
+                made.newConfiguration()
+                        ? "Created " + made.report().home() + "."
+                        : "Added data/ and tls/ to " + made.report().home() + ". No existing file was changed.");
+        made.report().noise().forEach(admission -> out.println(admission.text()));
+        NewClusterReport.printSteps(out, 1, steps);
     }
 }

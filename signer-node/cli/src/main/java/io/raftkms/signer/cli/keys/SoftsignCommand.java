@@ -183,7 +183,7 @@ public final class SoftsignCommand extends CommandGroup {
                     ? ", for [[providers.threshold]]; shred the original once the cluster signs and you have an offline"
                             + " backup: the whole key, or as many shares of one generation as the threshold, each in a"
                             + " different place"
-                    : format(key) + "; shred the original once every member has its copy";
+                    : format(key) + "; shred the original once raftkms signs and you have an offline backup";
             print("imported " + in + " into " + out + next, out, key);
             exposure.ifPresent(
                     sentence -> warn(sentence + "; other users may have copied the " + (share ? "share" : "key")));

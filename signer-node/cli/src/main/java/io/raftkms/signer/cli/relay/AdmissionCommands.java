@@ -146,8 +146,7 @@ final class AdmissionCommands {
                     MessageCode.CONFIGURATION_CONFLICT,
                     configuration.file()
                             + " belongs to a single member, but a relay needs a cluster of several members",
-                    "Let this member connect to the node directly, or add members with " + Remedy.named("cluster grow")
-                            + ".");
+                    "Let this member connect to the node directly, or move to three members: see docs/replace-tmkms.md.");
         }
     }
 }

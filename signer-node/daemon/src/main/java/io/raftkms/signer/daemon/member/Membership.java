@@ -6,7 +6,6 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.MembersFile;
@@ -92,8 +91,8 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
         MemberSettings settings =
                 configuration.withSavedMembers().memberSettings(identity.clusterId(), identity.member());
         if (settings.members().size() == 1) {
-            LOG.warn("this is a single-member cluster: if this process or its disk fails, signing stops. To expand"
-                    + " the cluster to three members, run `" + Remedy.named("cluster grow") + "`");
+            LOG.info("this is a single-member cluster: if this process or its disk fails, signing stops. To move to"
+                    + " three members, see docs/replace-tmkms.md");
         }
         return settings;
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.chain;
 
+import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.keys.HorcruxConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 /** The home of the signer from which {@code chain add --from} takes chains. Failures are {@code CommandException}s. */
 interface OldSigner {
     /**
-     * @param path the configuration file of tmkms or Horcrux, or its directory
+     * @param path the configuration file of tmkms, a single member or Horcrux, or its directory
      * @param threshold splits whole keys; null to keep them whole
      */
     static OldSigner at(Path path, Path currentDirectory, Integer threshold) {
@@ -19,8 +20,12 @@ interface OldSigner {
         if (!home.equals(path) || Files.exists(home.resolve(HorcruxConfiguration.FILE))) {
             return new HorcruxChains(home, threshold);
         }
-        Path inside = path.resolve("tmkms.toml");
-        return new TmkmsChains(Files.exists(inside) ? inside : path, currentDirectory, threshold);
+        Path file = Stream.of("tmkms.toml", HomeLayout.CONFIGURATION)
+                .map(path::resolve)
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(path);
+        return new TmkmsChains(file, currentDirectory, threshold);
     }
 
     List<String> chainIds();

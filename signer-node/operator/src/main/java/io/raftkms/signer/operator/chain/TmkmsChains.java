@@ -2,6 +2,8 @@ package io.raftkms.signer.operator.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ExpandedKey;
 import io.raftkms.protocol.files.FileKind;
@@ -10,20 +12,35 @@ import io.raftkms.signer.admin.api.FileChain;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.TmkmsFile;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.home.keys.PushedKeys;
+import io.raftkms.signer.marks.origin.SignedHeights;
+import io.raftkms.signer.operator.homes.HomeLayout;
+import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** The chains of a tmkms.toml, for {@code chain add --from}. It opens no device, because tmkms may be using it. */
+/**
+ * The chains of tmkms or of a single member, for {@code chain add --from}. It opens no device, because the old signer may be
+ * using it.
+ */
 final class TmkmsChains implements OldSigner {
     private final TmkmsFile tmkms;
     private final Path currentDirectory;
     private final Integer threshold;
+    /** The chains that a member has outside its file, or with other settings than in its file. */
+    private final Map<String, String> publicKeysOfDefined = new TreeMap<>();
 
     /** @param threshold splits the keys in files; null to keep them whole */
     TmkmsChains(Path file, Path currentDirectory, Integer threshold) {
@@ -31,20 +48,54 @@ final class TmkmsChains implements OldSigner {
         // Under sudo, this gives the absolute directory the same rights as the file.
         this.currentDirectory = file.resolve(currentDirectory);
         this.threshold = threshold;
+        findDefined();
+    }
+
+    /** A copy of a home should lack the data directory. The record of signed heights then still names the chains. */
+    private void findDefined() {
+        try {
+            SignedHeights.in(tmkms.home()).keys().stream()
+                    .filter(key -> !Boolean.TRUE.equals(key.sealed()))
+                    .filter(key -> Files.exists(pushedKey(key.publicKey())))
+                    .forEach(key -> publicKeysOfDefined.put(key.chainId(), key.publicKey()));
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.CONFIGURATION_UNREADABLE,
+                    tmkms.home().resolve(SignedHeights.FILE) + " cannot be read: " + Text.reason(e),
+                    e);
+        }
+        AcceptedDefinitions.read(new DataDirectory(tmkms.home().resolve(HomeLayout.DATA))).chains().values().stream()
+                .filter(chain -> !chain.removed())
+                .forEach(chain -> publicKeysOfDefined.put(chain.id(), chain.publicKey()));
+    }
+
+    private Path pushedKey(String publicKey) {
+        return PushedKeys.fileIn(tmkms.home(), ConsensusPublicKey.ofHex(publicKey), false);
     }
 
     @Override
     public List<String> chainIds() {
-        return tmkms.chainIds();
+        return Stream.concat(tmkms.chainIds().stream(), publicKeysOfDefined.keySet().stream())
+                .distinct()
+                .toList();
     }
 
     @Override
     public boolean isUsed(String id) {
-        return tmkms.isUsed(id);
+        return tmkms.isUsed(id) || publicKeysOfDefined.containsKey(id);
     }
 
     @Override
     public IncomingChain chain(String id) {
+        if (publicKeysOfDefined.containsKey(id)) {
+            Path key = pushedKey(publicKeysOfDefined.get(id));
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "the old member keeps its settings outside the configuration file",
+                    "Add this chain without --from, with --key "
+                            + (Files.exists(key) ? Text.shellWord(key) : "and its key file") + ". On the old member, `"
+                            + Remedy.named("chain show " + id) + "` shows its settings.");
+        }
         TmkmsFile.Chain chain = tmkms.chain(id);
         List<String> notes = new ArrayList<>();
         if (chain.settings().commits().stream()
@@ -132,6 +183,12 @@ final class TmkmsChains implements OldSigner {
         List<Path> found = state.possiblePaths(tmkms.home(), currentDirectory).stream()
                 .filter(Files::exists)
                 .toList();
+        if (isMemberHome(tmkms.home()) || found.stream().anyMatch(TmkmsChains::isInMemberHome)) {
+            notes.add("This is the home of a raftkms member, which never updates the state file of tmkms. If the"
+                    + " takeover needs a state file, create it on the old member before you stop that member: "
+                    + Remedy.local("state export").chain(state.chainId()).with("--final", "--out", "final-state.json"));
+            return List.of();
+        }
         if (found.size() != 1) {
             notes.add((found.isEmpty()
                             ? "The state file " + state.file() + " was not found."
@@ -144,5 +201,16 @@ final class TmkmsChains implements OldSigner {
                     + found.get(0) + " is not an old copy.");
         }
         return found;
+    }
+
+    private static boolean isMemberHome(Path directory) {
+        return Stream.of(SignedHeights.FILE, HomeLayout.CERTIFICATE, HomeLayout.CONFIGURATION)
+                .anyMatch(name -> Files.exists(directory.resolve(name)));
+    }
+
+    /** A copied configuration can still name the state file in the original home. */
+    private static boolean isInMemberHome(Path file) {
+        return Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
+                .anyMatch(directory -> Files.exists(directory.resolve(SignedHeights.FILE)));
     }
 }

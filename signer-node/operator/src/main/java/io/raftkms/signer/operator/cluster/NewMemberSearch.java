@@ -62,7 +62,7 @@ final class NewMemberSearch {
                 .orElseThrow(() -> new CommandException(
                         MessageCode.NO_CLUSTER_TABLE,
                         own.file() + " has no [cluster] table, so there is no cluster to join",
-                        "To turn a single member into a cluster, use `" + Remedy.named("cluster grow") + "`."));
+                        "To move from a single member to three, see docs/replace-tmkms.md."));
         try {
             return MemberTls.load(
                     own.memberSettings(cluster.id(), cluster.self().id()),

@@ -2,6 +2,8 @@ package io.raftkms.signer.operator.config;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -59,11 +61,18 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
         List<Notice> notices = notices(valid, environment);
         List<String> warnings =
                 found.warnings().stream().map(warning -> warning.cause()).toList();
+        List<Failure> faults = found.faults().stream()
+                .filter(fault -> fault.code() != MessageCode.IDENTITY_MISSING || !files.awaitsInit())
+                .toList();
+        List<String> next = files.awaitsInit()
+                ? List.of("Next, add the files of raftkms. This changes no existing file: "
+                        + Remedy.local("init").with(valid.configuration().home()))
+                : List.of();
         Report report = report(
                 file,
-                found.faults(),
+                faults,
                 notices,
-                warnings,
+                Stream.concat(warnings.stream(), next.stream()).toList(),
                 NoiseIdentities.admissions(valid.configuration()),
                 found.shares());
         List<String> lines = new ArrayList<>();
@@ -73,11 +82,12 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
             report.noise().forEach(admission -> lines.add(admission.text()));
             notices.forEach(notice -> lines.add(line(file, notice)));
             found.warnings().forEach(one -> lines.add("warning: " + one.cause() + ". To do: " + one.next()));
+            lines.addAll(next);
         } else {
             // They may be the reason why a file is missing.
             notices.stream().filter(Notice::probableMistake).forEach(notice -> lines.add(line(file, notice)));
         }
-        return new ConfigurationCheck(report, found.faults(), lines);
+        return new ConfigurationCheck(report, faults, lines);
     }
 
     private static ConfigurationCheck ofRelay(Path file, ConfigurationReading.OfRelay relay, Environment environment) {

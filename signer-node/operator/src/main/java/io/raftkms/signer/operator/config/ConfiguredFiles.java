@@ -36,6 +36,7 @@ import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.SecondShareFile;
 import io.raftkms.signer.home.keys.StoredKey;
 import io.raftkms.signer.marks.origin.SignedHeights;
+import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.homes.NoiseIdentities;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.keys.ConsensusKey;
@@ -329,20 +330,25 @@ public final class ConfiguredFiles {
         }
     }
 
+    /** Whether the home has never belonged to a member, like a directory of tmkms before {@code init}. */
+    boolean awaitsInit() {
+        return configuration.cluster().isEmpty()
+                && Files.notExists(configuration.dataDirectory().resolve("identity.json"))
+                && Files.notExists(configuration.home().resolve(SignedHeights.FILE))
+                && Files.notExists(configuration.home().resolve(HomeLayout.CERTIFICATE));
+    }
+
     private Failure withoutIdentity() {
-        Remedy init = Remedy.local("init").with(configuration.home());
-        return Files.exists(configuration.home().resolve(SignedHeights.FILE))
+        return awaitsInit()
                 ? Failure.of(
                         MessageCode.IDENTITY_MISSING,
-                        configuration.dataDirectory() + " is missing or empty, but a key was enrolled here before ("
-                                + SignedHeights.FILE + ")",
-                        "if data/ is on a volume that is not mounted, mount it. Otherwise follow"
-                                + " docs/recover.md#a-single-member")
+                        configuration.home() + " has no identity yet, which is normal for a tmkms home",
+                        Advice.of(Remedy.local("init").with(configuration.home())))
                 : Failure.of(
                         MessageCode.IDENTITY_MISSING,
-                        configuration.home() + " has no identity yet, which is normal for a tmkms home: run " + init
-                                + ", which keeps the existing files",
-                        Advice.of(init));
+                        configuration.dataDirectory() + " is missing or empty, but this home has belonged to a member",
+                        "if data/ is on a volume that is not mounted, mount it. Otherwise follow"
+                                + " docs/recover.md#a-single-member");
     }
 
     private void readTls() {

@@ -55,6 +55,8 @@ public final class SingleMemberHome {
         Path configuration = home.resolve(HomeLayout.CONFIGURATION);
         NewFiles.writeReadable(configuration, NewConfiguration.forSingleMember(clusterId, plan(id), chains));
         written.add(configuration);
+        // Guides for tmkms edit and start the file under this name.
+        Files.createSymbolicLink(home.resolve("tmkms.toml"), configuration.getFileName());
         written.addAll(addMembership(home, clusterId, id));
         return written;
     }

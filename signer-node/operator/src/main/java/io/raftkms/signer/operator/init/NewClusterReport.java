@@ -278,24 +278,6 @@ public record NewClusterReport(
         boolean relayed = plan.relay().isPresent();
         return List.of(
                 "Stop the validator node. If it uses a remote signer, stop that signer permanently.",
-                "After the stop, copy the node's priv_validator_state.json to the host of member "
-                        + first.id().name() + "."
-                        + "\nIf the node used a remote signer, copy that signer's state file instead. The node's"
-                        + " own file is outdated.",
-                "Import the state file on that host:"
-                        + "\n  "
-                        + Remedy.run("state import")
-                                .at(file)
-                                .chain(plan.chainId())
-                                .with("priv_validator_state.json")
-                        + "\nIf the key has never signed on this chain, run this instead:"
-                        + "\n  "
-                        + Remedy.run("state init")
-                                .at(file)
-                                .chain(plan.chainId())
-                                .with("--new-chain"),
-                "Check that the first line of the status is READY:\n  "
-                        + Remedy.run("cluster status").at(configuration(first)),
                 KeyFileStep.of(network, plan.chainId()) + "\nIn the node's config.toml, set "
                         + network.signerSettingName() + "."
                         + (network.signerList().isPresent()
@@ -309,7 +291,9 @@ public record NewClusterReport(
                                         + " contains the members' peer id."),
                 (relayed ? "Start the relay, then the node." : "Start the node.")
                         + "\nThe node exits if no signer connects within 3 s. Configure the node's service to"
-                        + " restart automatically.");
+                        + " restart automatically.",
+                "On member " + first.id().name() + ", take the chain over:\n  "
+                        + Remedy.run("chain take-over").with(plan.chainId()).at(file));
     }
 
     /** Prints a numbered list. A step may have several lines. */
