@@ -60,7 +60,7 @@ class NoiseIdentityTest {
 
     @Test
     void initShowsThePeerIdOfANewHome() {
-        assertThat(CommandRun.in(home, "init", "new").out()).containsPattern("Peer id: 12D3KooW\\w{44} ");
+        assertThat(CommandRun.in(home, "init", "--json", "new").out()).containsPattern("\"12D3KooW\\w{44}\"");
     }
 
     @Test

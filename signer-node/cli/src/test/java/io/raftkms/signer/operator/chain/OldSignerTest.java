@@ -9,6 +9,8 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.cli.chain.OldHomes;
+import io.raftkms.signer.home.keys.PushedKeys;
+import io.raftkms.signer.marks.origin.SignedHeights;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -24,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OldSignerTest {
     @TempDir
     private Path home;
+
+    @TempDir
+    private Path elsewhere;
 
     @ParameterizedTest
     @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false"})
@@ -55,6 +60,45 @@ class OldSignerTest {
 
         assertThat(old.chain("a").stateFiles()).isEmpty();
         assertFails(() -> keyOf(old, "a"), MessageCode.KEY_MISSING);
+    }
+
+    @Test
+    void homeOfASingleMemberGivesItsKeyButNeverTheStateFileOfTmkms() throws Exception {
+        SecretSeed seed = SecretSeed.random(new SecureRandom());
+        Files.write(home.resolve("consensus.key"), SoftsignKey.encode(seed));
+        Path state = Files.writeString(home.resolve("state.json"), "{}");
+        String text = """
+                chain = [{ id = "a", state_file = "$" }]
+                providers.softsign = [{ chain_ids = ["a"], path = "consensus.key" }]
+                """.replace("$", state.toString());
+        assertThat(read("tmkms.toml", text).chain("a").stateFiles()).containsExactly(state);
+
+        signed("a", seed);
+        assertThat(read("tmkms.toml", text).chain("a").stateFiles()).isEmpty();
+        Path copy = Files.writeString(elsewhere.resolve("tmkms.toml"), text);
+        assertThat(OldSigner.at(copy, elsewhere, null).chain("a").stateFiles()).isEmpty();
+
+        Files.move(home.resolve("tmkms.toml"), home.resolve("raftkms.toml"));
+        assertThat(keyOf(OldSigner.at(home, home, null), "a")).isEqualTo(seed.publicKey());
+    }
+
+    @Test
+    void chainThatASingleMemberGotByChainAddIsRefusedInsteadOfLeftOut() throws Exception {
+        SecretSeed seed = SecretSeed.random(new SecureRandom());
+        Path key = PushedKeys.fileIn(home, seed.publicKey(), false);
+        Files.createDirectories(key.getParent());
+        Files.write(key, SoftsignKey.encode(seed));
+        signed("added", seed);
+
+        OldSigner old = read("raftkms.toml", "chain = [{ id = 'a' }]");
+
+        assertThat(old.chainIds().stream().filter(old::isUsed)).containsExactly("added");
+        assertFails(() -> old.chain("added"), MessageCode.DEFINITION_REFUSED);
+    }
+
+    private void signed(String chainId, SecretSeed seed) throws IOException {
+        SignedHeights.Key key = new SignedHeights.Key(chainId, seed.publicKey().hex(), 100, null);
+        new SignedHeights(1, "", List.of(key), null, List.of()).write(home);
     }
 
     @Test

@@ -60,9 +60,30 @@ class ConfigCheckCommandTest {
         assertThat(run.err())
                 .contains("RK-1201 the consensus key of c, " + home.resolve("secrets/c.key") + ", does not exist")
                 .contains(home.resolve("secrets/kms-identity.key").toString())
-                .contains("RK-2010 " + home + " has no identity")
-                .contains("raftkms init " + home)
-                .doesNotContain("[tls]");
+                .doesNotContain("RK-2010", "[tls]");
+    }
+
+    @Test
+    void acceptsAnUntouchedDirectoryOfTmkmsAndWritesNothing() throws IOException {
+        Path file = Files.writeString(home.resolve("tmkms.toml"), "[[chain]]\nid = \"c\"\n");
+
+        CommandRun run = CommandRun.in(home, "config", "check", "tmkms.toml");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(run.out()).endsWith("raftkms init " + home + "\n");
+        assertThat(home.toFile().listFiles()).containsExactly(file.toFile());
+    }
+
+    @Test
+    void refusesADirectoryOfTmkmsWhoseMemberHasLostItsData() throws IOException {
+        Files.writeString(home.resolve("tmkms.toml"), "[[chain]]\nid = \"c\"\n");
+        CommandRun.in(home, "init", ".");
+        Files.delete(home.resolve("data/identity.json"));
+        assertThat(CommandRun.in(home, "config", "check").err()).startsWith("RK-2010");
+
+        Files.move(home.resolve("tls"), home.resolve("gone"));
+        Files.writeString(home.resolve("signed.json"), "{}");
+        assertThat(CommandRun.in(home, "config", "check").err()).startsWith("RK-2010");
     }
 
     @Test

@@ -227,14 +227,14 @@ class ClusterInitCommandTest {
                 .contains("scp -rp " + directory.resolve("out/c") + " '[fd00::3]:raftkms-c'")
                 .contains("shred -u")
                 .contains("fingerprint")
-                .contains("state import");
+                .contains("chain take-over");
         JsonNode result = new ObjectMapper().readTree(json.out());
         assertThat(result.get("members")).hasSize(3);
         assertThat(result.get("members").get(1).get("peer_port").asInt()).isEqualTo(400);
     }
 
     @Test
-    void stopsTheValidatorAfterTheMembersRunAndBeforeItsStateIsCopied() {
+    void stopsTheValidatorAfterTheMembersRunAndBeforeTheTakeover() {
         assertThat(init("out").out())
                 .containsSubsequence(
                         "raftkms softsign import priv_validator_key.json " + directory.resolve("out/a/secrets"),
@@ -242,10 +242,8 @@ class ClusterInitCommandTest {
                         "raftkms start -c raftkms-a/raftkms.toml",
                         "raftkms status -c raftkms-a/raftkms.toml",
                         "Stop the validator node",
-                        "copy the node's priv_validator_state.json",
-                        "raftkms state import -c raftkms-a/raftkms.toml --chain-id c-1",
-                        "READY",
-                        "Start the node")
+                        "Start the node",
+                        "raftkms chain take-over c-1 -c raftkms-a/raftkms.toml")
                 .containsOnlyOnce("Stop the validator node")
                 .doesNotContain("HOME");
     }

@@ -43,6 +43,19 @@ class InitCommandTest {
     }
 
     @Test
+    void printsCompleteCommandsAndServesTheFileNameOfTmkms() throws Exception {
+        CommandRun run = CommandRun.in(directory, "init", "--chain-id", "c-1", "home");
+
+        Path file = directory.resolve("home/raftkms.toml");
+        assertThat(run.out())
+                .containsSubsequence(
+                        "softsign import priv_validator_key.json " + file.resolveSibling("secrets/c-1-consensus.key"),
+                        "raftkms start -c " + file,
+                        "raftkms chain take-over c-1 -c " + file);
+        assertThat(Files.isSameFile(file.resolveSibling("tmkms.toml"), file)).isTrue();
+    }
+
+    @Test
     void knowsTheNetworksOfTmkms() {
         CommandRun run = CommandRun.in(directory, "init", "-n", "irishub,sentinelhub,osmosis,core,cosmoshub", "home");
 
@@ -85,6 +98,7 @@ class InitCommandTest {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(directory.resolve("tmkms.toml")).hasContent(toml);
+        assertThat(run.out()).contains("raftkms chain take-over c-1 -c " + directory.resolve("tmkms.toml"));
         assertThat(directory.resolve("secrets/kms-identity.key")).hasContent("kept");
         assertThat(directory.resolve("raftkms.toml")).doesNotExist();
         assertThat(directory.resolve("tls/member.pem")).isRegularFile();
