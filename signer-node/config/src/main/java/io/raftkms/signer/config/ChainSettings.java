@@ -134,7 +134,7 @@ public record ChainSettings(
             "state_hook",
             MessageCode.STATE_HOOK_UNSUPPORTED,
             "not supported: the last signed position always comes from the replicated ledger. Remove this setting."
-                    + " To set a minimum height once, run \"raftkms state init --height\"");
+                    + " The takeover of the chain sets the minimum height");
 
     static final Table TABLE = new Table(
             "[[chain]]",

@@ -55,8 +55,12 @@ public final class SingleMemberHome {
         Path configuration = home.resolve(HomeLayout.CONFIGURATION);
         NewFiles.writeReadable(configuration, NewConfiguration.forSingleMember(clusterId, plan(id), chains));
         written.add(configuration);
-        // Guides for tmkms edit and start the file under this name.
-        Files.createSymbolicLink(home.resolve("tmkms.toml"), configuration.getFileName());
+        try {
+            // Guides for tmkms edit and start the file under this name.
+            Files.createSymbolicLink(home.resolve("tmkms.toml"), configuration.getFileName());
+        } catch (UnsupportedOperationException underSudo) {
+            // No link can be created with the caller's rights. The printed commands name the file itself.
+        }
         written.addAll(addMembership(home, clusterId, id));
         return written;
     }
