@@ -155,7 +155,7 @@ class UntrustedFilesLifecycle {
                 killed("empty votes", Damage::emptyVotes, VOTE),
                 killed("half a vote", m -> halve(m.raft("raft-meta")), VOTE),
                 killed("bit flipped in the vote", Damage::flipVote, VOTE),
-                killed("garbage for Raft's members", m -> cut(m.raft("raft-meta.conf"), 7), MEMBERS),
+                killed("garbage for Raft's members", m -> Files.writeString(m.raft("raft-meta.conf"), "zzz"), MEMBERS),
                 stopped("half a snapshot", m -> halve(m.raft("snapshot.")), SNAPSHOT.and("Replace the member")),
                 stopped("bit flipped in the snapshot", m -> flip(m.raft("snapshot."), 40), SNAPSHOT),
                 killed("data of another cluster", m -> replace(m.data(""), another.data("")), OTHER_CLUSTER),

@@ -159,7 +159,7 @@ class DiskFaultsLifecycle {
     void memberWhoseGroupCannotBeWrittenEndsAndKnowsItsGroupWhenItComesBack(DiskError error) throws Exception {
         assertThat(comesBackFromAnElectionWithout(
                         error, "*raft-meta.conf*", ".new-raft-meta.conf", "raft-meta.conf.tmp"))
-                .contains("raft-meta.conf is empty after a failed write; restored the last durable membership");
+                .contains("raft-meta.conf is incomplete after a failed write; restored the last durable membership");
     }
 
     /**

@@ -94,9 +94,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
     private volatile CompletableFuture<Void> installationCheck = CompletableFuture.completedFuture(null);
 
-    /** Written only by Ratis's applying thread. */
     private volatile FailStop voteFailStop;
 
+    /** Written only by Ratis's applying thread. */
     private volatile LedgerState state = LedgerState.EMPTY;
 
     /** Mirrors {@link #state}, for readers that also need its log index. */

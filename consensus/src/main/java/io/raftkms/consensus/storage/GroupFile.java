@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,10 +22,24 @@ import org.slf4j.LoggerFactory;
  * members, and a majority of them could commit entries.
  *
  * <p>The last durable version of the file has a second name, a hard link that Ratis does not know about, because Ratis
- * replaces the file with an empty one when a write fails (decision 0009).
+ * renames its new file into place even after a failed write (decision 0009). Protobuf writes an entry in pieces, so
+ * the file is then empty or has only the beginning of an entry.
+ *
+ * <p>Such an unfinished file was never acknowledged: nothing follows Ratis's write until {@link #require} has made a
+ * complete file durable under both names. The second name therefore has the last acknowledged membership, and restoring
+ * it leaves the files as after a kill just before the write. The newer membership is still in the log or in the record
+ * of {@link SnapshotInstallation}. Cutting an acknowledged file cannot bring an older membership back: the second name
+ * has the same membership, or is cut too. A start refuses any other damage.
  */
 public final class GroupFile {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
+
+    /** The tags of an entry's fields. Protobuf writes them in this order, and leaves out a number that is 0. */
+    private static final int TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+
+    private static final int INDEX_TAG = LogEntryProto.INDEX_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+    private static final int MEMBERSHIP_TAG =
+            LogEntryProto.CONFIGURATIONENTRY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private final Path file;
     private final Path forced;
@@ -112,26 +129,42 @@ public final class GroupFile {
     }
 
     /**
-     * Undoes a failed write, which has left an empty file. The files are then as after a kill just before that write:
-     * nothing follows the write until {@link #require} has returned, and the membership is still in the log or in the
-     * record of {@link SnapshotInstallation}. Without a durable version, this is possible only for the very first write.
+     * Undoes a failed write, which has left an unfinished file. Without a durable version, this is possible only for the
+     * very first write.
      *
      * @param applied the last entry that this member is known to have applied
      */
     static void restore(RaftFiles files, Optional<LogPosition> applied) throws IOException {
         Path file = files.configurationFile();
         Path forced = files.forcedConfigurationFile();
-        if (!Files.exists(file) || Files.size(file) > 0) {
+        if (!Files.exists(file) || !isUnfinished(Files.readAllBytes(file))) {
             return;
         }
         if (Files.exists(forced)) {
-            LOG.warn("{} is empty after a failed write; restored the last durable membership", file);
+            LOG.warn("{} is incomplete after a failed write; restored the last durable membership", file);
             DurableFiles.copy(forced, file);
         } else if (applied.isEmpty()
                 || new SnapshotInstallation(files.current())
                         .membershipOf(applied.get())
                         .isPresent()) {
             Files.delete(file);
+        }
+    }
+
+    /** Whether the bytes begin like a configuration entry, and end before that entry does. */
+    private static boolean isUnfinished(byte[] bytes) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
+        try {
+            int tag = in.readRawByte();
+            for (int number : List.of(TERM_TAG, INDEX_TAG)) {
+                if (tag == number) {
+                    in.readUInt64();
+                    tag = in.readRawByte();
+                }
+            }
+            return tag == MEMBERSHIP_TAG && in.readUInt64() > bytes.length - in.getTotalBytesRead();
+        } catch (InvalidProtocolBufferException endedOrMalformed) {
+            return in.isAtEnd();
         }
     }
 

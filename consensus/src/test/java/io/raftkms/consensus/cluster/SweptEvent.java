@@ -61,7 +61,9 @@ enum SweptEvent {
         boolean vote = call.matches(".*raft-meta(\\.tmp|\\.forced)?");
         boolean membership = call.contains("raft-meta.conf");
         boolean appends = call.matches("(write|fsync) current/log_inprogress_N");
-        boolean repeated = vote || membership || call.endsWith("watermark") ? number > 1 : appends && number > 3;
+        // Ratis writes one membership with several calls.
+        int once = call.equals("write current/raft-meta.conf.tmp") ? 2 : 1;
+        boolean repeated = vote || membership || call.endsWith("watermark") ? number > once : appends && number > 3;
         return !repeated
                 && switch (this) {
                     case CANDIDACY -> true;

@@ -3,14 +3,18 @@ package io.raftkms.consensus.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.GroupMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -124,9 +128,9 @@ class GroupFileTest {
                 "is missing");
     }
 
-    /** A failed write of Ratis replaces the good file with an empty one. */
+    /** A failed write of Ratis replaces the good file with an empty or incomplete one. */
     @Nested
-    class AnEmptyOne {
+    class AnUnfinishedOne {
         /**
          * A log with two elections and therefore two configuration entries: the very first entry, and one after entry
          * 5.
@@ -210,12 +214,48 @@ class GroupFileTest {
         }
 
         @Test
-        void otherDamageIsNotRepaired() throws Exception {
-            Files.writeString(written.configurationFile(), "zzz");
+        void isReplacedWhereverTheWriteEnded() throws Exception {
+            byte[] next = large().toByteArray();
+            for (int length = 0; length < next.length; length++) {
+                Files.write(written.configurationFile(), Arrays.copyOf(next, length));
+
+                assertThat(isRestoredWithLastApplied(3)).as("%s bytes", length).isTrue();
+            }
+        }
+
+        @Test
+        void isRefusedIfAnAcknowledgedFileWasCut() throws Exception {
+            new GroupFile(written).require(large());
+            Files.write(written.configurationFile(), Arrays.copyOf(large().toByteArray(), 20));
 
             GroupFile.restore(written, Optional.of(new LogPosition(1, 3)));
 
-            assertThat(written.configurationFile()).hasContent("zzz");
+            assertThatThrownBy(() -> GroupFile.check(written.configurationFile()))
+                    .isInstanceOf(MemberFaultException.class);
+        }
+
+        @Test
+        void otherContentIsLeftAlone() throws Exception {
+            byte[] whole = large().toByteArray();
+            byte[] changed = whole.clone();
+            Arrays.fill(changed, 9, changed.length, (byte) 0);
+            byte[] longer = Arrays.copyOf(whole, whole.length + 1);
+            for (byte[] content : List.of(whole, changed, longer, new byte[20], new byte[] {'z', 'z', 'z'})) {
+                Files.write(written.configurationFile(), content);
+
+                GroupFile.restore(written, Optional.of(new LogPosition(1, 3)));
+
+                assertThat(written.configurationFile()).hasBinaryContent(content);
+            }
+        }
+
+        /** Its term, index and length need two bytes each. */
+        private LogEntryProto large() {
+            return group(300).toBuilder()
+                    .setTerm(200)
+                    .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                            .addPeers(RaftPeerProto.newBuilder().setAddress("a".repeat(130))))
+                    .build();
         }
     }
 
