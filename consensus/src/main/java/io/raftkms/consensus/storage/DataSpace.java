@@ -26,9 +26,6 @@ public final class DataSpace {
     /** A start copies the open log segment of about 1 MiB, and Raft then allocates another segment. */
     private static final long START_BYTES = 4L << 20;
 
-    /** If the system's messages are in another language, a failure with fewer free bytes counts as a full disk. */
-    private static final long NOTHING = 64 * 1024;
-
     private final DataDirectory directory;
 
     public DataSpace(DataDirectory directory) {
@@ -74,7 +71,6 @@ public final class DataSpace {
 
     /** True if the files could be created, the first of them with this size. */
     private boolean probe(long size) throws MemberFaultException {
-        long bytes = usableBytes();
         List<Path> made = new ArrayList<>();
         try {
             for (int i = 0; i < FILES; i++) {
@@ -84,7 +80,7 @@ public final class DataSpace {
             }
             return true;
         } catch (IOException e) {
-            if (lacksSpace(e, bytes)) {
+            if (DiskFault.kind(e) == MessageCode.DISK_FULL) {
                 return false;
             }
             requireDirectory(e);
@@ -108,10 +104,6 @@ public final class DataSpace {
                 }
             }
         }
-    }
-
-    private static boolean lacksSpace(IOException failure, long bytes) {
-        return bytes < NOTHING || DiskFault.kind(failure) == MessageCode.DISK_FULL;
     }
 
     private static void remove(List<Path> made) throws MemberFaultException {
