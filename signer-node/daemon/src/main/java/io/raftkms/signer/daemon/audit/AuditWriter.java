@@ -11,6 +11,7 @@ import io.raftkms.signer.home.audit.AuditLine.AuditFile;
 import io.raftkms.signer.home.audit.AuditLine.RawLine;
 import io.raftkms.signer.home.audit.TornLine;
 import java.io.ByteArrayOutputStream;
+import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -30,6 +31,9 @@ import java.util.Optional;
 /**
  * Adds lines to the chain and makes them durable. Used by one thread. After an {@link IOException} it is unknown what
  * is on the disk, so the writer is closed, and a new one reads what is there.
+ *
+ * <p>After a failed fsync, Linux still shows the lines, but never writes them. Later lines would follow a hole, which
+ * looks like tampering. So the writer cuts such lines off, and the next writer records the gap.
  */
 public final class AuditWriter implements AutoCloseable {
     private static final int WRITTEN_AT = 64 * 1024;
@@ -37,11 +41,13 @@ public final class AuditWriter implements AutoCloseable {
     private final AuditSettings settings;
     private final AuditOwner owner;
     private final Clock clock;
+    private final Fsync fsync;
     private final ByteArrayOutputStream pending = new ByteArrayOutputStream(WRITTEN_AT);
 
     private FileOutputStream out;
     private AuditFile file;
     private long fileBytes;
+    private long forcedBytes;
     private AuditHead head;
     private AuditHead forced;
     private long upto;
@@ -50,7 +56,14 @@ public final class AuditWriter implements AutoCloseable {
     private boolean stopped;
     private long skipped;
 
-    private AuditWriter(AuditSettings settings, AuditOwner owner, Clock clock) {
+    /** {@link FileDescriptor#sync}; tests replace it to let it fail. */
+    @FunctionalInterface
+    interface Fsync {
+        void force(FileDescriptor file) throws IOException;
+    }
+
+    private AuditWriter(AuditSettings settings, AuditOwner owner, Clock clock, Fsync fsync) {
+        this.fsync = fsync;
         this.settings = settings;
         this.owner = owner;
         this.clock = clock;
@@ -63,7 +76,12 @@ public final class AuditWriter implements AutoCloseable {
      * @param why start or write_error
      */
     static AuditWriter open(AuditSettings settings, AuditOwner owner, Clock clock, String why) throws IOException {
-        AuditWriter writer = new AuditWriter(settings, owner, clock);
+        return open(settings, owner, clock, why, FileDescriptor::sync);
+    }
+
+    static AuditWriter open(AuditSettings settings, AuditOwner owner, Clock clock, String why, Fsync fsync)
+            throws IOException {
+        AuditWriter writer = new AuditWriter(settings, owner, clock, fsync);
         if (!Files.isDirectory(settings.directory())) {
             DurableFiles.createDirectory(settings.directory());
         }
@@ -120,6 +138,7 @@ public final class AuditWriter implements AutoCloseable {
         }
         file = next;
         fileBytes = Files.size(next.path());
+        forcedBytes = fileBytes;
         out = new FileOutputStream(next.path().toFile(), true);
     }
 
@@ -205,12 +224,26 @@ public final class AuditWriter implements AutoCloseable {
             return;
         }
         write();
-        out.getFD().sync();
+        sync();
         forced = head;
         unforced = false;
         if (fileBytes >= settings.maxFileBytes()) {
             rotate();
         }
+    }
+
+    private void sync() throws IOException {
+        try {
+            fsync.force(out.getFD());
+        } catch (IOException e) {
+            try {
+                out.getChannel().truncate(forcedBytes);
+            } catch (IOException cutting) {
+                e.addSuppressed(cutting);
+            }
+            throw e;
+        }
+        forcedBytes = fileBytes;
     }
 
     private void rotate() throws IOException {
@@ -284,19 +317,25 @@ public final class AuditWriter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (FileOutputStream closing = out) {
-            if (pending.size() > 0 || unforced) {
+        try {
+            if (unforced) {
                 write();
-                closing.getFD().sync();
+                sync();
                 forced = head;
             }
+        } finally {
+            out.close();
         }
     }
 
-    /** Closes the file without writing the pending lines. */
+    /** Closes the file without writing the pending lines. The lines already written are fsynced or cut off. */
     void abandon() {
         try {
-            out.close();
+            try {
+                sync();
+            } finally {
+                out.close();
+            }
         } catch (IOException alreadyBroken) {
             pending.reset();
         }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -53,6 +54,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -327,6 +329,35 @@ class AuditChainTest {
         Files.write(oldest, content);
 
         assertThat(verify().findings()).isEmpty();
+    }
+
+    @Test
+    void emptyFirstFileIsAGap() throws IOException {
+        AuditHead saved = write(decisions(1));
+        cut(file(0), 0);
+
+        assertThat(verify().findings()).isEmpty();
+        assertThat(verify().gaps()).hasSize(1);
+        assertThat(verify(saved).findings()).hasSize(1);
+    }
+
+    @Test
+    void linesOfAFailedFsyncAreNotContinued() throws IOException {
+        AtomicBoolean full = new AtomicBoolean();
+        AuditWriter writer = AuditWriter.open(settings, OWNER, CLOCK, "start", file -> {
+            if (full.getAndSet(false)) {
+                throw new IOException("No space left on device");
+            }
+        });
+        byte[] durable = Files.readAllBytes(file(0));
+        writer.append("closed", AuditEvents.fields());
+        full.set(true);
+
+        assertThatThrownBy(writer::force).isInstanceOf(IOException.class);
+        writer.abandon();
+
+        assertThat(file(0)).hasBinaryContent(durable);
+        assertThat(verify(writer.forced(), write(decisions(1))).findings()).isEmpty();
     }
 
     @Test

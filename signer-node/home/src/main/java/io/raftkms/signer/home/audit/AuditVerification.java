@@ -20,7 +20,7 @@ import java.util.List;
  * <tr><td>a torn line</td><td>allowed if the next opening line describes it, byte for byte. Without a description,
  *     it must be the beginning of the next line, and the log must end there or be opened again: the write of the
  *     description can fail too</td></tr>
- * <tr><td>an empty file</td><td>allowed as the newest file, if its name fits</td></tr>
+ * <tr><td>an empty file</td><td>a gap if it is the newest file and its name fits</td></tr>
  * <tr><td>the end cut off, or everything rewritten from some line to the end</td><td>only a head
  *     that was kept elsewhere</td></tr>
  * </table>
@@ -83,6 +83,8 @@ public final class AuditVerification {
             boolean justCreated = next.equals(files.get(files.size() - 1)) && next.firstSeq() == head().seq() + 1;
             if (number == 0 && !justCreated) {
                 found("the file is empty");
+            } else if (number == 0) {
+                gap("the file is empty: its first write failed, as after a crash or a full disk, or it was emptied");
             }
         }
         end(files);
