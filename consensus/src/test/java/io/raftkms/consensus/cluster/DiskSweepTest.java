@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskSweepTest {
     private static final Path LIBRARY_SOURCES = Path.of("../chaos-tests/src/test/c/faults");
     private static final List<String> SAMPLE = List.of(
-            "CANDIDACY=(DELAY write current/raft-meta.tmp #1$|CRASH power loss after the event)",
+            "CANDIDACY=(DELAY write current/raft-meta.tmp #1$|FULL_DISK write current/raft-meta.conf.tmp #2$"
+                    + "|CRASH power loss after the event)",
             "VOTE=FULL_DISK (write current/raft-meta.tmp|write watermark) #1$",
             "SNAPSHOT=CRASH torn write",
             "REPAIR=CRASH",
