@@ -185,7 +185,7 @@ final class TmkmsChains implements OldSigner {
                 .toList();
         if (isMemberHome(tmkms.home()) || found.stream().anyMatch(TmkmsChains::isInMemberHome)) {
             notes.add("This is the home of a raftkms member, which never updates the state file of tmkms. If the"
-                    + " takeover needs a state file, create it on the old member before you stop that member: "
+                    + " takeover needs a state file, run this in the old member's home before you stop that member: "
                     + Remedy.local("state export").chain(state.chainId()).with("--final", "--out", "final-state.json"));
             return List.of();
         }
