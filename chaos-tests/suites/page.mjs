@@ -145,6 +145,17 @@ try {
     await shows('#chains .blocks', /^No blocks seen$/);
     return !(await page.locator('.strip').isVisible());
   });
+  await check('one chain: the chains and the members come first, and the rest is folded', async () => {
+    await page.setViewportSize({ width: PHONE, height: 800 });
+    const titles = await page.locator('h2:visible:not(#problems-title)').allTextContents();
+    const { y } = await page.locator('#now').boundingBox();
+    const { height } = await page.locator('body').boundingBox();
+    await page.setViewportSize({ width: 1100, height: 800 });
+    return titles.join() === 'Chains now,Members' && height - y < 1200;
+  });
+  for (const fold of ['#explained', '#past', '#technical']) {
+    await page.locator(`${fold} > summary`).click();
+  }
   await check('calls the week of a chain without RPC unknown', async () => {
     await shows('#tiles button', /demo-1.*unknown: no RPC/);
     return shows('#no-incidents', /unknown whether any was missed/);

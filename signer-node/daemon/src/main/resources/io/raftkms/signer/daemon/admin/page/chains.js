@@ -57,6 +57,7 @@ export class ChainTable {
    * @param {import('./reports.js').Live} live
    */
   show(status, live) {
+    placeWeek(status.chains.length > FEW);
     this.#draw = () => {
       const wanted = this.#filter.value.trim().toLowerCase();
       const found = status.chains.filter(chain =>
@@ -71,7 +72,7 @@ export class ChainTable {
       showIncidents(this.#week, new Set(matching.map(chain => chain.chain_id)), this.#allIncidents);
       write(find('#incidents-title'), chosen === undefined ? 'Incidents' : `Incidents of ${chosen.chain_id}`);
       find('#all-chains').hidden = chosen === undefined;
-      find('#week').hidden = status.chains.length === 0;
+      find('#past').hidden = status.chains.length === 0;
       find('#history').hidden = matching.length === 0;
       const strips = new Map(live.blocks.map(strip => [strip.chain_id, strip]));
       // Neither a prepared chain that is a problem, nor a signing chain that misses blocks, may be folded away.
@@ -98,6 +99,21 @@ export class ChainTable {
       write(find('#chains-note'), note(status, live, chains));
     };
     this.#draw();
+  }
+}
+
+/**
+ * The week is folded below the members. But if the table cannot show all chains, their tiles come first.
+ *
+ * @param {boolean} first
+ */
+function placeWeek(first) {
+  const past = find('#past');
+  // Only on a change, so that a refresh does not undo the reader's click.
+  if (past.hasAttribute('data-first') !== first) {
+    past.toggleAttribute('data-first', first);
+    past.toggleAttribute('open', first);
+    find(first ? '#now' : '#technical').before(past);
   }
 }
 
