@@ -395,7 +395,8 @@ final class MarkConfirmation {
         ledger.submit(raise.command());
         String sentence = sighting(raise.vote())
                 + " above the high-water mark, so raftkms raised the mark to the end of that block's height";
-        LOG.warn("chain {}: {}", key.chainId(), sentence);
+        // Every takeover by height finds the old signer's last votes. A later vote is an alarm instead.
+        LOG.info("chain {}: {}", key.chainId(), sentence);
         return Progress.waiting(sentence);
     }
 
