@@ -63,7 +63,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
                             "on its host, run systemctl start raftkms. If that does not help, check its disk and"
                                     + " connections there: ",
                             Remedy.run("doctor").onMember(member.name()).asOptional())
-                    .then(start);
+                    .after(start);
         }
         return seen.fitStoppedMembers()
                 ? Advice.of(seen.advice(), ". If its host is lost, see docs/members.md#replace-a-member")

@@ -121,7 +121,7 @@ class ConnectionsTest {
             assertThat(problem.cause()).contains("a and b cannot reach");
             assertThat(problem.remedies())
                     .extracting(step -> step.action() + " " + step.name())
-                    .containsExactly("start_member c");
+                    .containsExactly("start_member c", "run c");
         });
     }
 
