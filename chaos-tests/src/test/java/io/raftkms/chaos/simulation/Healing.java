@@ -118,6 +118,7 @@ record Healing(World world, Operator operator) {
         // The operator also knows that no node serves RPC, which is the condition for stopping the old signer first.
         List<Remedy> withoutRpc = advice.remedies().stream()
                 .dropWhile(remedy -> !remedy.optional() || remedy.action() != RemedyAction.STOP_OTHER_SIGNER)
+                .limit(2)
                 .toList();
         if (!withoutRpc.isEmpty()) {
             return withoutRpc;

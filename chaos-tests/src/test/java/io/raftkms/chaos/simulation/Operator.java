@@ -3,6 +3,8 @@ package io.raftkms.chaos.simulation;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -31,7 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +45,8 @@ import java.util.stream.Stream;
  * vouches for the nodes that cannot be read, and so does that only if none of them holds a higher vote.
  */
 final class Operator {
+    static final String DECLINED = "the operator heeds a warning";
+
     final Submissions submissions;
     /** Whether an operator who relies on the commands has confirmed a height that the chain has left. */
     boolean confirmedOldHeight;
@@ -49,6 +55,9 @@ final class Operator {
     private final KeyId key;
     private int interruptedAt;
     private boolean careful = true;
+    private Optional<Desk> desk = Optional.empty();
+
+    private record Desk(boolean terminal, BooleanSupplier hasFile, Predicate<Advice> heeds) {}
 
     Operator(World world) {
         this.world = world;
@@ -243,7 +252,7 @@ final class Operator {
     }
 
     /** @param vouches whether the command gets a height or a file */
-    private boolean mayStateChainWaits(HeightRoundStep given, boolean vouches) {
+    boolean mayStateChainWaits(HeightRoundStep given, boolean vouches) {
         return !careful
                 || hasNoOpenVoteAbove(given)
                 || world.openSignatures().limit(1).anyMatch(vouches ? world.rpc::shows : world.rpc::hasWitness);
@@ -281,6 +290,20 @@ final class Operator {
 
     private Plan submit(String name, Command command) {
         return submissions.run(name, false, repeated -> new Plan.Submit(command));
+    }
+
+    /**
+     * The operator reads each question to the letter, and may have no state file or no terminal.
+     *
+     * @param heeds the warnings for which the operator declines the next question. The command then ends with that warning
+     */
+    void sitAt(boolean terminal, BooleanSupplier hasFile, Predicate<Advice> heeds) {
+        desk = Optional.of(new Desk(terminal, hasFile, heeds));
+    }
+
+    /** Runs a command exactly as it was printed. */
+    Plan run(String name, Intent intent) {
+        return run(name, intent, seesStall());
     }
 
     private Plan run(String name, Intent intent, boolean stalled) {
@@ -333,9 +356,15 @@ final class Operator {
     }
 
     private Plan answered(Intent intent, Reading chain) {
-        Plan plan = plan(intent, chain);
+        Planned planned = Planner.plan(intent, facts(chain.probe));
+        Plan plan = planned.plan();
         if (!(plan instanceof Plan.Ask ask)) {
             return plan;
+        }
+        Optional<Advice> warning =
+                desk.flatMap(at -> planned.notes().stream().filter(at.heeds()).findFirst());
+        if (warning.isPresent()) {
+            return new Plan.Refuse(MessageCode.NOT_CONFIRMED, DECLINED, warning.get());
         }
         Violation.require(!intent.replies().containsKey(ask.statement()), "no question is asked twice");
         return reply(ask, chain)
@@ -349,6 +378,11 @@ final class Operator {
 
     /** Does what a question asks for, and returns the true answer; empty if the operator has to decline. */
     private Optional<String> reply(Plan.Ask ask, Reading chain) {
+        if (desk.filter(at -> !at.terminal()).isPresent()) {
+            return Optional.of("")
+                    .filter(any -> Set.of(Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE, Statement.ACCEPT_HALT)
+                            .contains(ask.statement()));
+        }
         return switch (ask.statement()) {
             case OLD_SIGNER_STOPPED -> {
                 if (world.signer == World.Signer.FILE) {
@@ -358,8 +392,10 @@ final class Operator {
                 yield Optional.of("yes");
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
-            case NO_STATE_FILE -> Optional.of("");
-            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.closedHeight()));
+            case NO_STATE_FILE ->
+                Optional.of(desk.map(at -> at.hasFile().getAsBoolean()).orElse(true) ? "" : Statement.LOST);
+            case CHAIN_HEIGHT ->
+                Optional.of(String.valueOf(desk.isPresent() ? world.chain.height() : world.chain.closedHeight()));
             case HALTED_HEIGHT -> {
                 confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
                 yield Optional.of(String.valueOf(careful ? world.chain.openHeight() : ask.height()));

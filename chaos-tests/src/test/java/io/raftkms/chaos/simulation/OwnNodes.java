@@ -34,6 +34,7 @@ final class OwnNodes {
     private final Map<Integer, HeightRoundStep> signed = new HashMap<>();
 
     private final Map<Integer, Refusal> refused = new HashMap<>();
+    private final Set<Integer> resolved = new TreeSet<>();
     private long lastConnection;
 
     /** What a link remembers across connections. */
@@ -94,6 +95,7 @@ final class OwnNodes {
     }
 
     void record(int node, HeightRoundStep asked, Decision decision) {
+        resolved.remove(node);
         lastAsked.put(node, asked);
         askedAt.put(node, clock.instant());
         if (decision instanceof Decision.Refuse refuse) {
@@ -106,7 +108,7 @@ final class OwnNodes {
         }
     }
 
-    /** The report of the link to a node that has been started at least once. */
+    /** The report of the link to a node. */
     LinkFacts link(int node) {
         boolean up = connections.containsKey(node);
         String asked = Objects.toString(lastAsked.get(node), null);
@@ -124,18 +126,25 @@ final class OwnNodes {
                         null))
                 .orElse(null);
         Long signedMs = Optional.ofNullable(signedAt.get(node)).map(this::age).orElse(null);
-        return new LinkFacts(
+        LinkFacts link = new LinkFacts(
                 Fixtures.CHAIN,
                 "tcp://node-" + node + ":26658",
                 up ? "admitted" : "dialing",
-                age(changedAt.get(node)) / 1000,
+                age(changedAt.getOrDefault(node, clock.instant())) / 1000,
                 1,
                 asked,
                 up ? null : "connection refused",
                 null,
-                new MemberFacts.Answers(signedMs, 0, last == null ? 0 : 1, null, last != null, null),
+                new MemberFacts.Answers(
+                        signedMs, 0, last == null ? 0 : 1, last == null ? null : last.agoMs(), last != null, null),
                 new LinkReasons(up ? null : ReasonCode.NODE_NOT_LISTENING.word(), last, null, null),
                 null);
+        return last != null && resolved.contains(node) ? link.withoutFailures() : link;
+    }
+
+    /** A member reports no cause for a refusal from before an operator's command changed the key. */
+    void resolveRefusals() {
+        resolved.addAll(refused.keySet());
     }
 
     private long age(Instant then) {

@@ -5,13 +5,17 @@ import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.report.ChainFacts;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
@@ -19,9 +23,11 @@ import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
+import io.raftkms.signer.admin.report.ProcedureFacts;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.CommitWatch;
+import io.raftkms.signer.marks.origin.FirstMarks;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -34,6 +40,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,6 +52,7 @@ final class WatchedWorld {
     private static final int TICKS_PER_SECOND = 4;
 
     final World world;
+    private final int members;
     private final ChainDefinition definition;
     private CommitWatch watch;
     private List<LinkFacts> links = List.of();
@@ -52,16 +60,23 @@ final class WatchedWorld {
 
     /** The key is enrolled for a new chain, and the nodes have started. */
     WatchedWorld(Fixtures fixtures, Layout layout, boolean needed, long seed) throws IOException {
-        world = new World(fixtures, layout, needed, false, new Random(seed));
-        definition = new ChainDraft(Fixtures.CHAIN, fixtures.key.publicKey().hex(), null)
+        this(new World(fixtures, layout, needed, false, new Random(seed)), 1);
+        world.leader.submit(new Command.Enrol(fixtures.key, new Enrolment.NewChain(world.chain.openHeight())));
+        world.startNodes(World.Signer.CLUSTER, false);
+    }
+
+    /** @param members how many members answer; the first one leads, and holds the direct links */
+    WatchedWorld(World world, int members) {
+        this.world = world;
+        this.members = members;
+        definition = new ChainDraft(
+                        Fixtures.CHAIN, world.fixtures.key.publicKey().hex(), null)
                 .relays(world.rpc.sources().relays().stream()
                         .map(node -> new ChainDefinition.RelayNode(node.relay(), 26_658, node.port()))
                         .toList())
-                .sharedKey(layout.nodes() > 1)
+                .sharedKey(world.layout.nodes() > 1)
                 .definition();
         world.leader.submit(new Command.FinalizeUpgrade(KnownVersions.newest()));
-        world.leader.submit(new Command.Enrol(fixtures.key, new Enrolment.NewChain(world.chain.openHeight())));
-        world.startNodes(World.Signer.CLUSTER, false);
         linksHeard = world.now;
         watch = newWatch();
     }
@@ -74,7 +89,7 @@ final class WatchedWorld {
     void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
             world.run(TICKS_PER_SECOND);
-            watch.check(List.of(world.rpc.sources()));
+            watch.check(world.rpc.mode() == ModelRpc.Mode.ABSENT ? List.of() : List.of(world.rpc.sources()));
             if (world.linked) {
                 links = world.nodes.surviving().stream().map(world.nodes::link).toList();
                 linksHeard = world.now;
@@ -88,20 +103,54 @@ final class WatchedWorld {
     }
 
     Overview status() {
+        return report().overview();
+    }
+
+    ClusterReport report() {
+        List<ClusterReport.Member> all = Stream.of("a", "b", "c")
+                .limit(members)
+                .map(name -> new ClusterReport.Member(
+                        name,
+                        "0" + name,
+                        name + ":26670",
+                        name.equals("a") ? "leader" : "follower",
+                        true,
+                        0L,
+                        0L,
+                        facts(name.equals("a")),
+                        false))
+                .toList();
+        List<KeyReport> keys = LedgerReport.keys(world.leader.ledger);
+        ClusterReport report =
+                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, all, keys, List.of(), null, null);
+        return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
+    }
+
+    private MemberFacts facts(boolean leads) {
         boolean relayed = world.layout.relayedRpc();
+        KeyId key = world.fixtures.key;
+        FirstMarks home = world.leader.firstMarks;
+        Advice enrolling = home.advice(key);
         ChainFacts chains = new ChainFacts(
                 true,
-                watch.observations(),
+                leads ? watch.observations() : List.of(),
+                world.leader.state().isPresent()
+                        ? List.of()
+                        : List.of(new ChainFacts.NotEnrolled(
+                                Fixtures.CHAIN, enrolling.sentence(), RemedyReport.of(enrolling))),
                 List.of(),
+                world.chainInFile ? List.of() : List.of(DefinedChain.of(definition, List.of(), null)),
                 List.of(),
-                List.of(DefinedChain.of(definition, List.of(), null)),
-                List.of(),
-                List.of(),
-                null,
+                home.isRecovered(key)
+                        ? List.of(new ChainFacts.Recovered(
+                                Fixtures.CHAIN,
+                                ConsensusAddress.of(key.publicKey()).hex()))
+                        : List.of(),
+                ProcedureFacts.of(world.leader.ledger, home.recovered(), List.of(), List.of(), List.of()),
                 null);
-        MemberFacts facts = new MemberFacts(
+        return new MemberFacts(
                 "1",
-                relayed ? List.of() : links,
+                relayed || !leads ? List.of() : links,
                 List.of(MemberFacts.Key.of(world.fixtures.key, true)),
                 null,
                 null,
@@ -121,12 +170,6 @@ final class WatchedWorld {
                 null,
                 null,
                 watch.warnings().stream().map(ProblemReport::of).toList());
-        ClusterReport.Member member =
-                new ClusterReport.Member("a", "0a", "a:26670", "leader", true, 0L, 0L, facts, false);
-        List<KeyReport> keys = LedgerReport.keys(world.leader.ledger);
-        ClusterReport report = new ClusterReport(
-                true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), keys, List.of(), null, null);
-        return AdminJson.read(AdminJson.bytes(report), ClusterReport.class).overview();
     }
 
     private RelayReport relay(int node) {

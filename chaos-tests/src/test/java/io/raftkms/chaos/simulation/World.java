@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,6 +73,9 @@ final class World {
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     boolean halted;
 
+    /** Whether the chain is in a member's file. Its nodes then get the public key before the key is enrolled. */
+    boolean chainInFile;
+
     /** While this is false, no request of a node arrives. */
     boolean linked = true;
     /** Whether the operator has been told that the signer with the file may run. */
@@ -112,12 +116,18 @@ final class World {
 
     /** @param power of our validator, in percent */
     World(Fixtures fixtures, Layout layout, int power, boolean launched, Random random) throws IOException {
+        this(fixtures, layout, power, launched, OptionalLong.empty(), random);
+    }
+
+    /** @param initialHeight empty to leave it to the seed */
+    World(Fixtures fixtures, Layout layout, int power, boolean launched, OptionalLong initialHeight, Random random)
+            throws IOException {
         this.fixtures = fixtures;
         this.book = fixtures.newBook();
         this.layout = layout;
         this.needsValidator = 3 * power >= 100;
         int version = 4 + random.nextInt(2);
-        long first = random.nextInt(6) == 0 && !layout.fromExport() ? 1 : OLD_CHAIN_HEIGHT;
+        long first = initialHeight.orElse(random.nextInt(6) == 0 && !layout.fromExport() ? 1 : OLD_CHAIN_HEIGHT);
         LiveChain.Settings settings = new LiveChain.Settings(
                 Fixtures.CHAIN, Duration.ofSeconds(1), power, first, layout.nodes(), Duration.ZERO, random.nextLong());
         chain = new ChainModel(settings, fixtures.key.publicKey().hex(), book, () -> now, new Random(settings.seed()));
@@ -330,7 +340,7 @@ final class World {
     private Answer askCluster(int node, Request request) {
         if (!(request instanceof Request.Sign sign)) {
             // A node cannot start, and serves no RPC, until the cluster has the key.
-            return leader.is(key -> !key.sealed())
+            return leader.state().map(key -> !key.sealed()).orElse(chainInFile)
                     ? new Answer.PublicKey(fixtures.key.publicKey().hex())
                     : new Answer.Failed("not enrolled");
         }

@@ -63,6 +63,21 @@ public record NextStep(
         return Advice.of(Remedy.run("state recover").chain(chainId));
     }
 
+    /** For a chain whose height no RPC node shows. */
+    public static Advice recoverWithoutRpc(String chainId) {
+        Remedy recover = Remedy.run("state recover").chain(chainId);
+        return Advice.of(
+                "check the node and its relay. To use another node, run: ",
+                recover.with("--rpc", Placeholder.URL),
+                "\nIf no node serves RPC, only an override can help, and a height that is too low can cause a double signature."
+                        + " Look up the newest block in a block explorer, and run: ",
+                recover.with("--height", Placeholder.HEIGHT).asOptional());
+    }
+
+    private Advice recover() {
+        return situation.rpc() == RpcSituation.NONE ? recoverWithoutRpc(id()) : recover(id());
+    }
+
     public static Remedy acceptLowering(String chainId) {
         return Remedy.run("cluster shares accept-lowering").chain(chainId).with("--height", Placeholder.HEIGHT);
     }
@@ -134,7 +149,7 @@ public record NextStep(
                     .after(Remedy.stopOtherSigner(id())));
         }
         if (!isHalted()) {
-            return naming(afterPause(key));
+            return key.recovering() != null && key.secondSigner() == null ? recover() : naming(afterPause(key));
         }
         Remedy resume = Remedy.run("resume").chain(id());
         if (key.secondSigner() != null) {
@@ -219,13 +234,13 @@ public record NextStep(
             return recovered
                     ? recoverHalted()
                     : ifWaiting(
-                            "Run this command with the old signer's state file",
+                            "Without the old signer's state file, only new blocks of the other validators can help. Run this command with that file",
                             Remedy.run("chain take-over")
                                     .with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE));
         }
         if (situation.rpc() == RpcSituation.NONE) {
             return recovered
-                    ? recover(id())
+                    ? recover()
                     : naming(Advice.of(
                             "only RPC can confirm a mark without a state file; run this command with the URL of a"
                                     + " node's RPC endpoint: ",

@@ -64,7 +64,7 @@ class NextStepTest {
                     UNCONFIRMED       | 20   | unconfirmed                  | ''
                     UNCONFIRMED       | 20   | unconfirmed nofile rpc       | ''
                     UNCONFIRMED       | 20   | unconfirmed nofile           | state confirm --rpc URL
-                    UNCONFIRMED       | 20   | unconfirmed nofile recovered | state recover
+                    UNCONFIRMED       | 20   | unconfirmed nofile recovered | state recover --rpc URL
                     NOT_ENROLLED      | 500  | halted unconfirmed           | state raise --height 500 --chain-waits, restart_node
                     PAUSED            | 500  | halted                       | restart_node
                     HEIGHT_REGRESSION | 600  | rpc                          | ''

@@ -41,7 +41,10 @@ class UnfinishedProceduresTest {
 
         cluster.keys.add(key(FLOOR, 0, "paused", true, true));
         assertUnfinishedRecovery();
+        assertThat(cluster.steps()).containsExactly(RECOVER + " --rpc URL");
+        cluster.observe(9, false, 0.1, false);
         assertThat(cluster.steps()).containsExactly(RECOVER);
+        cluster.observed = List.of();
 
         cluster.keys.set(0, key(FLOOR, 0, "enrolled", true, false));
         assertUnfinishedRecovery();

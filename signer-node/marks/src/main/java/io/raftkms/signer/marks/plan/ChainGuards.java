@@ -138,6 +138,11 @@ public final class ChainGuards {
                 + " the chain stays halted.";
     }
 
+    /** Whether a node shows that the chain has no block yet. */
+    public boolean isBeforeFirstBlock() {
+        return height().equals(Optional.of(0L));
+    }
+
     /** The newest block of a node that follows the chain. */
     Optional<Long> height() {
         return chain.status().found().filter(status -> !status.catchingUp()).map(NodeStatus::height);

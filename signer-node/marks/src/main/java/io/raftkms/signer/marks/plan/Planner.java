@@ -299,9 +299,20 @@ public final class Planner {
         return done;
     }
 
+    private ChosenFile choose(Claim.FromFiles given) {
+        try {
+            return ChosenFile.among(
+                    given.files(), key, state.filter(KeyState::sealed).flatMap(KeyState::seal), this::say);
+        } catch (CommandException refused) {
+            Failure why = refused.failures().get(0);
+            throw intent.takeOver() && state.isEmpty() && why.code() == MessageCode.IMPORT_HEIGHT_ZERO
+                    ? takeOver.withEmptyFile(why)
+                    : refused;
+        }
+    }
+
     private Plan fromFiles(Claim.FromFiles given) {
-        ChosenFile chosen = ChosenFile.among(
-                given.files(), key, state.filter(KeyState::sealed).flatMap(KeyState::seal), this::say);
+        ChosenFile chosen = choose(given);
         file = Optional.of(chosen);
         boolean belowSeal = state.filter(
                         one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)

@@ -16,6 +16,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.NextStep;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.util.ArrayList;
@@ -401,9 +402,7 @@ public final class RecoveryRule {
         Failure failure = Failure.of(
                 MessageCode.WATCH_NOT_DONE,
                 "the chain's height cannot be read: " + chain.status().trouble().orElse(SYNCING),
-                Advice.of(
-                        "Check the node and its relay. Without RPC, give the newest block with --height. To use another node, run: ",
-                        Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));
+                NextStep.recoverWithoutRpc(facts.chainId()));
         return waitForRpc(chain, failure);
     }
 

@@ -241,10 +241,11 @@ final class TakeOverChecks {
                             + " height that you give. RPC usually returns when the node has started. If the chain was"
                             + " rolled back, give the greatest height that it ever had.\n",
                     otherNode(),
-                    "Without RPC, give the old signer's state file: ",
+                    "Without RPC, or if the chain cannot make blocks without this validator, do not go on. Give the old signer's state file: ",
                     Remedy.run("chain take-over")
                             .with(id, "--state", Placeholder.STATE_FILE)
-                            .asOptional()));
+                            .asOptional(),
+                    ifLostAndNeeded()));
             return Optional.empty();
         }
         Optional<String> mayHalt = readable(chain.dependence()).or(() -> halt(stated));
@@ -270,8 +271,47 @@ final class TakeOverChecks {
                         ? Advice.of(
                                 withFile,
                                 "\nIf that file is lost, repeat the first command on a terminal, and type \""
-                                        + Statement.LOST + "\".")
+                                        + Statement.LOST + "\".",
+                                guards.isBeforeFirstBlock() ? ifNew() : ifLostAndNeeded())
                         : withFile);
+    }
+
+    /** A mark that only RPC can confirm would keep such a chain halted for good. Empty for a key that the ledger has. */
+    private Advice ifLostAndNeeded() {
+        if (facts.ledger().key(intent.key()).isPresent() || !chain.hasRpc()) {
+            return Advice.NONE;
+        }
+        return Advice.of(
+                "\nIf the chain needs this validator and the state file is lost, stop the old signer permanently. Run this with the"
+                        + " chain's newest block, start the node, and follow the status: ",
+                Remedy.run("state init")
+                        .chain(id)
+                        .with("--height", Placeholder.HEIGHT)
+                        .asOptional());
+    }
+
+    private Advice ifNew() {
+        return Advice.of(
+                "\nIf the chain has no block, and the key has never signed under this chain id, use this override with the"
+                        + " initial_height of the genesis file: ",
+                Remedy.run("chain take-over")
+                        .with(id, "--new-chain", "--initial-height", Placeholder.NUMBER)
+                        .asOptional());
+    }
+
+    /** The ways to enroll a key whose state file says nothing. */
+    CommandException withEmptyFile(Failure refusal) {
+        return new CommandException(
+                refusal.code(),
+                refusal.detail(),
+                Advice.of(
+                        "A node resets its own state file while it uses a remote signer. Give the file of the signer that used the key last.",
+                        ifNew(),
+                        ifLostAndNeeded(),
+                        "\nOtherwise run this on a terminal, without the file: ",
+                        Remedy.run("chain take-over")
+                                .with(id, "--old-signer-stopped")
+                                .asOptional()));
     }
 
     /** What the operator must know before typing the height of a chain that RPC cannot confirm. */
@@ -392,8 +432,10 @@ final class TakeOverChecks {
         return new CommandException(
                 MessageCode.NOT_CONFIRMED,
                 "a chain without a block cannot be taken over by its height",
-                withFile("Do not type 1 instead, because the key could then not vote for the first block. If the key"
-                        + " has never signed under this chain id, add --new-chain. Otherwise, "));
+                Advice.of(
+                        "Do not type 1 instead, because the key could then not vote for the first block.",
+                        ifNew(),
+                        withFile("\nOtherwise, ")));
     }
 
     private <T> Optional<T> readable(Evidence<T> evidence) {
@@ -422,16 +464,17 @@ final class TakeOverChecks {
     /** A wrong port is more likely than a node without RPC, and is no reason to stop a signer that runs. */
     private CommandException unreadable(String why) {
         boolean signerRuns = !intent.has(Statement.OLD_SIGNER_STOPPED);
-        Advice withFile = withFile("Only if no node of the chain can serve RPC, ");
+        Advice withFile = withFile("Only if the chain needs this validator, or no node of the chain can serve RPC, ");
         return refused(
                 id + " cannot be read: " + why,
                 Advice.of(
                         signerRuns ? ChainIdMismatch.KEEP_SIGNER : "",
                         otherNode(),
-                        "If the old signer is already stopped, run: ",
+                        "If the old signer is already stopped, and the chain goes on without it, run: ",
                         withHeight().asOptional(),
                         "\n",
-                        signerRuns ? withFile.map(Remedy::asOptional) : withFile));
+                        signerRuns ? withFile.map(Remedy::asOptional) : withFile,
+                        ifLostAndNeeded()));
     }
 
     private Remedy withHeight() {
@@ -442,7 +485,11 @@ final class TakeOverChecks {
     private Advice withFile(String introduction) {
         Advice advice = Advice.of(
                         introduction + "stop the old signer, copy its state file, and run: ",
-                        Remedy.run("chain take-over").with(id, "--state", Placeholder.STATE_FILE))
+                        Remedy.run("chain take-over")
+                                .with(id, "--state", Placeholder.STATE_FILE)
+                                // Only a command without a terminal accepts a halt in advance, and it cannot ask for
+                                // this statement.
+                                .withIf(intent.stated().contains(Statement.ACCEPT_HALT), "--old-signer-stopped"))
                 .after(Remedy.stopOtherSigner(id));
         if (facts.ledger().key(intent.key()).filter(KeyState::sealed).isEmpty()) {
             return advice;

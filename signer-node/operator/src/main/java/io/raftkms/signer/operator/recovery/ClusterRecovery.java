@@ -151,12 +151,14 @@ public record ClusterRecovery(
         if (!chain.waitingRpc().isEmpty()) {
             HaltedChain halted = new ChainReading(chainId, chain.nodes(), environment.clock(), say)
                     .haltedUpTo(Long.MAX_VALUE)
-                    .orElseThrow(() -> new CommandException(
-                            MessageCode.CHAIN_NOT_WAITING,
-                            "the RPC node does not show chain " + chainId + " as halted, or its votes cannot be read",
-                            "If the chain is producing blocks, omit --chain-waits. If it is halted, pass"
-                                    + " a different node to --rpc. The validator's own node does not report votes"
-                                    + " while it waits for its signer."));
+                    .orElseThrow(
+                            () -> new CommandException(
+                                    MessageCode.CHAIN_NOT_WAITING,
+                                    "the RPC node does not show chain " + chainId
+                                            + " as halted, or its votes cannot be read",
+                                    "If the chain is producing blocks, omit --chain-waits. If it is halted, pass"
+                                            + " a different node to --rpc. The validator's own node does not report votes"
+                                            + " while it waits for its signer. If the chain has no block yet, omit --margin, --rpc and --chain-waits."));
             say.accept("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
             return floors.waiting(
                     chainId,
@@ -173,9 +175,11 @@ public record ClusterRecovery(
 
     /** Warns of a floor that would keep the chain halted. Asks if there is a terminal. */
     private void warnIfHalted(RecoveredKey key) {
-        String instead =
-                " In that case, delete the files that this command creates, and run it again with --chain-waits.";
-        guards(key.key()).haltBelow(key.floor()).ifPresent(warning -> {
+        ChainGuards guards = guards(key.key());
+        // Only `state recover` can open a chain's first height.
+        String instead = " In that case, delete the files that this command creates, and run it again "
+                + (guards.isBeforeFirstBlock() ? "without --margin, --rpc and --chain-height." : "with --chain-waits.");
+        guards.haltBelow(key.floor()).ifPresent(warning -> {
             say.accept("warning: " + warning.text() + (warning.halted() ? instead : ""));
             if (System.console() != null) {
                 ChainReading.askToAcceptHalt();

@@ -213,6 +213,21 @@ class ClusterRecoverCommandTest {
     }
 
     @Test
+    void aMarginBeforeTheFirstBlockLeadsToARecoveryWithoutAMargin() throws Exception {
+        survivor("a", "old-1", 1, false);
+        try (FakeNode node =
+                new FakeNode("chain-1", ConsensusAddress.of(KEY.publicKey()).hex())) {
+            node.beginsAt(1);
+            String rpc = node.uri().toString();
+
+            assertThat(recover("--from", "a", "--rpc", rpc, "--fenced", "a=disk shredded", "--margin", "1000")
+                            .err())
+                    .contains("without --margin")
+                    .doesNotContain("--chain-waits");
+        }
+    }
+
+    @Test
     void aChainThatWaitsGetsTheLastKnownVoteAsItsFloor() throws Exception {
         survivor("a", "old-1", 499, false);
         String address = ConsensusAddress.of(KEY.publicKey()).hex();
