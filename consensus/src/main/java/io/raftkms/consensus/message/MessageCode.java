@@ -149,8 +149,7 @@ public enum MessageCode implements ProblemCode {
             ExitCode.CONFIGURATION,
             "state_hook not supported",
             "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the height only from its replicated ledger.",
-            "Remove state_hook. To set a minimum height, run `raftkms state init"
-                    + " --chain-id CHAIN_ID --height` once."),
+            "Remove state_hook. The takeover of the chain sets the minimum height."),
     HOME_PATH_UNUSABLE(
             1021,
             ExitCode.CONFIGURATION,
@@ -654,7 +653,7 @@ public enum MessageCode implements ProblemCode {
             "The change was refused, because the cluster would have fewer than three voters. With only one or two"
                     + " voters, a single failure stops signing. You also get this error if every remaining voter"
                     + " would be a witness.",
-            "To grow from one member to three, use `raftkms cluster grow`. To replace one of three members, use"
+            "To move from one member to three, see docs/replace-tmkms.md. To replace one of three members, use"
                     + " `raftkms cluster replace`. If you want only one member, create a new one-member cluster."
                     + " Seal the keys in the old cluster with `raftkms state export"
                     + " --chain-id CHAIN_ID --final`, then move the keys to"
@@ -713,7 +712,7 @@ public enum MessageCode implements ProblemCode {
             "This member runs alone: its configuration has no [cluster] table. You cannot add a member, because"
                     + " `raftkms init` did not store the CA key. Without the CA key, a new member cannot get a"
                     + " certificate.",
-            "To grow from one member to three, use `raftkms cluster grow`. See docs/other-setups.md."),
+            "To move from one member to three, see docs/replace-tmkms.md."),
     EXPORT_NOT_WRITTEN(
             1605,
             ExitCode.FILE,
@@ -942,10 +941,8 @@ public enum MessageCode implements ProblemCode {
             "The file records no signature, so it cannot protect against double signing. A node's own"
                     + " state file can stay at height 0 while the node uses a remote signer. tmkms also creates a"
                     + " file at height 0 if it starts without a state file.",
-            "Find the state file of the signer that used the key last. Use `raftkms state init"
-                    + " --chain-id CHAIN_ID --new-chain` only if the key has never signed on this chain. If the file is lost, stop"
-                    + " every signer that uses the key and wait for three new blocks. Then run `raftkms state init"
-                    + " --chain-id CHAIN_ID --height H`, where H is the latest block height."),
+            "Find the state file of the signer that used the key last. If that file is lost, or the key has never signed, run"
+                    + " `raftkms chain take-over CHAIN_ID` on a terminal."),
     IMPORT_FOREIGN(
             2209,
             ExitCode.REFUSED,
@@ -953,19 +950,15 @@ public enum MessageCode implements ProblemCode {
             "The signature in the file does not match this key, this chain, or the position that the file records."
                     + " State files of all validators have the same name, so they are easy to mix up. Nothing was"
                     + " changed.",
-            "Find the latest state file for this key and chain. If the file is lost, stop every signer"
-                    + " that uses the key and wait for three new blocks. Then run `raftkms state init"
-                    + " --chain-id CHAIN_ID --height H`,"
-                    + " where H is the latest block height."),
+            "Find the latest state file for this key and chain. If that file is lost, run `raftkms chain take-over CHAIN_ID`"
+                    + " on a terminal."),
     STATE_FILE_DAMAGED(
             2205,
             ExitCode.REFUSED,
             "State file damaged",
             "The file is not a CometBFT, tmkms or Horcrux state file, or its contents are inconsistent.",
             "Stop the old signer, and copy its state file again. Do not edit the file or use an older"
-                    + " copy. If no intact file exists, stop every signer that uses the key and wait for three new"
-                    + " blocks. Then run `raftkms state init"
-                    + " --chain-id CHAIN_ID --height H`, where H is the latest block height."),
+                    + " copy. If no intact file exists, run `raftkms chain take-over CHAIN_ID` on a terminal."),
     NOT_CONFIRMED(
             2206,
             ExitCode.REFUSED,

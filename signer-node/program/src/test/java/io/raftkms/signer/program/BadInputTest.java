@@ -111,6 +111,7 @@ class BadInputTest {
     @ValueSource(
             strings = {
                 "start -c a,b/raftkms.toml",
+                "config check a,b/raftkms.toml",
                 "init new,home",
                 "init ${user.name}",
                 "demo --keep new,home",

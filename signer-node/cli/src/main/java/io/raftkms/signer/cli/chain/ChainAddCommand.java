@@ -97,8 +97,7 @@ final class ChainAddCommand extends ChangingCommand<ChainAddition.Result> {
                 out.println(
                         one.recovering()
                                 ? "  Next, enroll the key with the earlier cluster's mark. On the leader, run:"
-                                : "  Next, take the chain over. If you use --state, stop the old signer first."
-                                        + " Otherwise, the command tells you when to stop that signer:");
+                                : "  Next, take the chain over. The command tells you when to stop the old signer:");
                 out.println("    " + one.next());
             }
         }

@@ -330,6 +330,9 @@ public record ChainAddition(
             // The old signer's home is often a copy, whose state files are outdated. With RPC they are not needed.
             boolean needsState =
                     !chain.stateFiles().isEmpty() && known.resolve(wanted).rpc().isEmpty();
+            if (needsState) {
+                notes.add("Stop the old signer before the takeover reads its state file. Never use an earlier copy.");
+            }
             next = commandLine.apply(
                     Remedy.run("chain take-over").with(wanted.id()).withIf(needsState, "--state", chain.stateFiles()));
         }

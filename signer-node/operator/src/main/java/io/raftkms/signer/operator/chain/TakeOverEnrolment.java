@@ -139,9 +139,12 @@ final class TakeOverEnrolment {
      *
      * @param mayAsk false if the command line shows that a script runs, even on a terminal
      * @param hasRpc whether the plan can look for the key's vote at that height
-     * @return whether the statement was made
+     * @return whether the statement was made, now or earlier
      */
     boolean offerToOpen(long height, boolean mayAsk, boolean hasRpc) {
+        if (keys().anyMatch(key -> key.isOpenAt(height))) {
+            return true;
+        }
         if (System.console() == null || !mayAsk) {
             run.say(options.withoutQuestions(files, OptionalLong.of(height))
                     .at(file())

@@ -89,6 +89,10 @@ public record TakeOverOptions(
                         + (newest == Placeholder.HEIGHT && files.isEmpty()
                                 ? " this with the height of the chain's newest block: "
                                 : ": "),
-                command);
+                command,
+                files.isEmpty() && height.isEmpty()
+                        ? "\nA chain without a block needs the old signer's state file with --state, or --new-chain if the"
+                                + " key has never signed under this chain id."
+                        : "");
     }
 }

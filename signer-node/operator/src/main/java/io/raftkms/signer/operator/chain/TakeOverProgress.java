@@ -49,6 +49,9 @@ public final class TakeOverProgress {
     /** A node that already listens for a signer connects within this time. */
     private static final Duration CONNECT = Duration.ofMillis(1500);
 
+    /** Most chains have confirmed a mark by then. */
+    private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
+
     private static final int COMMITS = 5;
     private static final String CONNECTED = "node connected";
 
@@ -148,6 +151,10 @@ public final class TakeOverProgress {
             }
             if (waited.compareTo(CONNECT) >= 0) {
                 lookForHalt();
+            }
+            if (waited.compareTo(USUAL_WAIT) >= 0) {
+                status.filter(line -> line.chainState() == ChainState.MARK_UNCONFIRMED && said.add(line.state()))
+                        .ifPresent(line -> say.accept(line.cause() + ": " + line.next()));
             }
             connection.poller().pause(CHECK_INTERVAL);
         }

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
@@ -31,6 +32,7 @@ import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.devices.StrayKeyFile;
+import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.home.ReusedKey;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.SecondShareFile;
@@ -135,6 +137,11 @@ public final class ConfiguredFiles {
 
     /** Reads every file once, and wipes the keys after that. */
     public Findings check() {
+        try {
+            HomePath.requireUsable(configuration.home());
+        } catch (CommandException unusable) {
+            faults.addAll(unusable.failures());
+        }
         configuration.keys().forEach(this::readConsensusKey);
         refuseWholeKeysBesideShares();
         SecondShareFile.in(configuration, secrets).forEach(second -> faults.add(second.failure()));
