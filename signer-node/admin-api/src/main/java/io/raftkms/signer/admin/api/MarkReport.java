@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command that moves a mark.
@@ -12,14 +14,15 @@ import java.util.OptionalLong;
  * @param lastRepeatedHeight before a lowering: the greatest height that the key may then sign twice, or 0 if the ledger
  *     knows of none. If that is unknown, and for other commands, null and absent from the JSON
  */
+@NullMarked
 public record MarkReport(
         String chainId,
         String publicKey,
         LedgerReport.Mark mark,
         int binding,
         boolean already,
-        String note,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Long lastRepeatedHeight) {
+        @Nullable String note,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastRepeatedHeight) {
     public static MarkReport of(KeyId key, HeightRoundStep mark, int binding, boolean already) {
         return new MarkReport(
                 key.chainId(), key.publicKey().hex(), LedgerReport.Mark.of(mark), binding, already, null, null);

@@ -70,7 +70,8 @@ public record NextStep(
                 "check the node and its relay. To use another node, run: ",
                 recover.with("--rpc", Placeholder.URL),
                 "\nIf no node serves RPC, only an override can help, and a height that is too low can cause a double signature."
-                        + " Look up the newest block in a block explorer, and run: ",
+                        + " Look up the newest block in a block explorer. If the chain was rolled back, take the greatest height"
+                        + " that it ever had. Then run: ",
                 recover.with("--height", Placeholder.HEIGHT).asOptional());
     }
 

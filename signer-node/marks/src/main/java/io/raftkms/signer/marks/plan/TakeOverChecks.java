@@ -276,14 +276,16 @@ final class TakeOverChecks {
                         : withFile);
     }
 
-    /** A mark that only RPC can confirm would keep such a chain halted for good. Empty for a key that the ledger has. */
+    /** A mark that only RPC can confirm would keep such a chain halted for good. Empty for a key that the ledger has,
+     * and if only {@code --rpc} shows the chain: {@code state init} would then read no node, and be an override. */
     private Advice ifLostAndNeeded() {
-        if (facts.ledger().key(intent.key()).isPresent() || !chain.hasRpc()) {
+        if (facts.ledger().key(intent.key()).isPresent() || !chain.hasRpc() || chain.hasGivenNodes()) {
             return Advice.NONE;
         }
         return Advice.of(
                 "\nIf the chain needs this validator and the state file is lost, stop the old signer permanently. Run this with the"
-                        + " chain's newest block, start the node, and follow the status: ",
+                        + " chain's newest block or, after a rollback, with the greatest height that it ever had. Then start the"
+                        + " node, and follow the status: ",
                 Remedy.run("state init")
                         .chain(id)
                         .with("--height", Placeholder.HEIGHT)

@@ -488,6 +488,18 @@ class PlannerTest {
     }
 
     @Test
+    void refusalAdvisesNoCommandThatWouldIgnoreTheGivenNodes() {
+        chain.halted = true;
+        chain.hasGivenNodes = true;
+
+        Plan.Refuse refusal = (Plan.Refuse) plan(answer(Intent.takeOver(KEY, FROM_CHAIN), NO_STATE_FILE, ""));
+
+        assertThat(refusal.failure().advice().remedies())
+                .extracting(Remedy::command)
+                .doesNotContain(List.of("state", "init"));
+    }
+
+    @Test
     void lostStateFileLeadsToAMarkThatOnlyEvidenceOpens() {
         chain.needsKey = "it has half of the power";
         chain.halted = true;

@@ -154,8 +154,13 @@ public final class ConfiguredFiles {
         configuration.identityFiles().stream()
                 .filter(identity -> !read.contains(identity.toString()))
                 .forEach(this::readIdentity);
-        if (configuration.cluster().isEmpty()
-                && Files.notExists(configuration.dataDirectory().resolve("identity.json"))) {
+        // A member of a larger cluster can be checked before its data volume is there.
+        boolean alone = configuration
+                .cluster()
+                .map(cluster -> cluster.members().size() == 1
+                        && Files.exists(configuration.tls().certificate()))
+                .orElse(true);
+        if (alone && Files.notExists(configuration.dataDirectory().resolve("identity.json"))) {
             // `init` also makes the TLS files, so their absence is not reported as a second fault.
             faults.add(withoutIdentity());
         } else {

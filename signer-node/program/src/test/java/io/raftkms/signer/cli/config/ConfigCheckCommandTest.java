@@ -87,6 +87,17 @@ class ConfigCheckCommandTest {
     }
 
     @Test
+    void refusesANewHomeThatHasLostItsData() throws IOException {
+        CommandRun.in(home, "init", "--chain-id", "c", ".");
+        CommandRun.in(home, "softsign", "keygen", "secrets/c-consensus.key");
+        assertThat(CommandRun.in(home, "config", "check").exitCode()).isZero();
+
+        Files.delete(home.resolve("data/identity.json"));
+
+        assertThat(CommandRun.in(home, "config", "check").err()).startsWith("RK-2010");
+    }
+
+    @Test
     void tellsWhereToFindThePinThatANoiseAddressLacks() throws IOException {
         Files.writeString(
                 home.resolve("r.toml"),
