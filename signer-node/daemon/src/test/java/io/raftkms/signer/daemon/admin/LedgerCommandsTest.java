@@ -276,8 +276,7 @@ class LedgerCommandsTest {
                         () -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
-                .allSatisfy(code ->
-                        assertThat(code.toDo()).contains("`raftkms state init --chain-id CHAIN_ID --height H`"));
+                .allSatisfy(code -> assertThat(code.toDo()).contains("`raftkms chain take-over CHAIN_ID`"));
         assertThat(member.submitted).isEmpty();
     }
 

@@ -89,8 +89,12 @@ class ConfigCheckCommandTest {
     @Test
     void refusesANewHomeThatHasLostItsData() throws IOException {
         CommandRun.in(home, "init", "--chain-id", "c", ".");
-        CommandRun.in(home, "softsign", "keygen", "secrets/c-consensus.key");
-        assertThat(CommandRun.in(home, "config", "check").exitCode()).isZero();
+        CommandRun.in(
+                home,
+                "softsign",
+                "keygen",
+                home.resolve("secrets/c-consensus.key").toString());
+        assertThat(CommandRun.in(home, "config", "check").err()).isEmpty();
 
         Files.delete(home.resolve("data/identity.json"));
 
