@@ -5,14 +5,9 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -148,74 +143,6 @@ public record DataDirectory(Path root) {
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Repair.ACCESS,
                     e);
-        }
-    }
-
-    /** An operating system lock on {@code data/lock}. Two processes on one data directory could double-sign. */
-    public static final class DataLock implements AutoCloseable {
-        private final FileChannel channel;
-
-        private DataLock(FileChannel channel) {
-            this.channel = channel;
-        }
-
-        private static DataLock take(DataDirectory directory) throws IOException, MemberFaultException {
-            FileChannel channel = FileChannel.open(
-                    directory.lockFile(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            FileLock lock;
-            try {
-                lock = channel.tryLock();
-            } catch (OverlappingFileLockException e) {
-                // This process already holds the lock. Do not close the channel: POSIX releases all locks of a process
-                // on a
-                // file as soon as the process closes any descriptor of that file.
-                throw locked(directory, "this process", e);
-            } catch (IOException e) {
-                channel.close();
-                throw e;
-            }
-            if (lock == null) {
-                String holder = holder(channel);
-                channel.close();
-                throw locked(directory, holder, null);
-            }
-            byte[] pid = ("process " + ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
-            try {
-                channel.truncate(0);
-                channel.write(ByteBuffer.wrap(pid), 0);
-            } catch (IOException e) {
-                // The text only names the holder in a message, and a member keeps the lock while it waits for space.
-                if (DiskFault.kind(e) != MessageCode.DISK_FULL) {
-                    channel.close();
-                    throw e;
-                }
-            }
-            return new DataLock(channel);
-        }
-
-        private static MemberFaultException locked(DataDirectory directory, String holder, Throwable cause) {
-            return new MemberFaultException(
-                    MessageCode.DATA_DIRECTORY_IN_USE,
-                    "The data directory " + directory.root() + " is in use by " + holder + ". Only one member may use"
-                            + " a data directory. Either stop that process first, or give this member its own home.",
-                    cause);
-        }
-
-        private static String holder(FileChannel channel) {
-            ByteBuffer text = ByteBuffer.allocate(64);
-            try {
-                channel.read(text, 0);
-            } catch (IOException e) {
-                return "another process";
-            }
-            String holder = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).trim();
-            return holder.matches("process \\d+") ? holder : "another process";
-        }
-
-        /** Releases the lock. */
-        @Override
-        public void close() throws IOException {
-            channel.close();
         }
     }
 

@@ -48,7 +48,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
 
     /** Makes the member permanently unable to start. Its data can still be inspected. Fails while it runs. */
     public static void retire(DataDirectory directory) throws IOException, MemberFaultException {
-        DataDirectory.DataLock lock = directory.lock();
+        DataLock lock = directory.lock();
         try (lock) {
             DurableFiles.replace(directory.identity(), read(directory, true).encode(RETIRED));
         }

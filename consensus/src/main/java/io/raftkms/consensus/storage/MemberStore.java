@@ -2,7 +2,6 @@ package io.raftkms.consensus.storage;
 
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.storage.DataDirectory.DataLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;

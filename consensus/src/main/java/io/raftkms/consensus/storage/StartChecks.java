@@ -4,7 +4,6 @@ import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DataDirectory.DataLock;
 import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

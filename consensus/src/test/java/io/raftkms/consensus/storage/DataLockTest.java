@@ -3,7 +3,6 @@ package io.raftkms.consensus.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DataDirectory.DataLock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -226,7 +226,7 @@ class BadInputTest {
                         home -> home.edit("[[validator]]", "state_hook = { cmd = [\"x\"] }\n[[validator]]"),
                         "RK-1018",
                         10,
-                        "state init"));
+                        "Remove state_hook"));
     }
 
     static Stream<Row> keys() {

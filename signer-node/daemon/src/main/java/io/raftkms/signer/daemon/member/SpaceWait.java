@@ -4,7 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.consensus.storage.DataDirectory.DataLock;
+import io.raftkms.consensus.storage.DataLock;
 import io.raftkms.consensus.storage.DataSpace;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.config.Configuration;

@@ -115,6 +115,9 @@ public final class Planner {
         if (claim instanceof Claim.HigherMark higher) {
             return raise(higher.at());
         }
+        if (claim instanceof Claim.ChainHeight height && intent.stated().contains(Statement.NO_STATE_FILE)) {
+            height.stated().ifPresent(newest -> takeOver.requireNoRequestAbove(newest + 1));
+        }
         Optional<KeyState> inUse = state.filter(one -> !one.sealed());
         if (inUse.filter(this::covers).isPresent()) {
             return continued(inUse.get());

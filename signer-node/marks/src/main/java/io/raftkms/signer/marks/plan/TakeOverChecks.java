@@ -316,6 +316,21 @@ final class TakeOverChecks {
                                 .asOptional()));
     }
 
+    /** For a script that is about to open this height. Without RPC, only the nodes' requests show that it is outdated. */
+    void requireNoRequestAbove(long open) {
+        Holders holders = facts.holders().get();
+        Stream.concat(holders.refusedHeights().stream(), holders.waitingHeights().stream())
+                .filter(asked -> asked > open)
+                .findFirst()
+                .ifPresent(asked -> {
+                    throw new CommandException(
+                            MessageCode.CHAIN_NOT_WAITING,
+                            "chain " + id + " is not halted at height " + open + ": a node has asked to sign at height "
+                                    + asked,
+                            "Look up the chain's newest block again, and give it with --height.");
+                });
+    }
+
     /** What the operator must know before typing the height of a chain that RPC cannot confirm. */
     void describeHeight() {
         facts.holders().get().refusedHeights().stream()
@@ -379,7 +394,8 @@ final class TakeOverChecks {
     long height(boolean stated) {
         if (shownHeight() == 0 && guards.height().isEmpty() && !stated && !isHeightTyped()) {
             throw refused(
-                    id + " cannot be read, so the command needs the chain's height",
+                    id + (chain.hasRpc() ? " cannot be read" : " has no RPC address")
+                            + ", and the command needs the chain's height",
                     Advice.of("Look the height up in a block explorer, and run: ", withHeight()));
         }
         return shownHeight();

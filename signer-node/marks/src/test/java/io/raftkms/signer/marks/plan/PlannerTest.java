@@ -500,6 +500,17 @@ class PlannerTest {
     }
 
     @Test
+    void scriptCannotOpenAHeightThatANodeHasLeft() {
+        chain.hasRpc = false;
+        chain.unreadable = true;
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(103L));
+        Intent script = Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), OLD_SIGNER_STOPPED);
+        carryOut(script);
+
+        assertRefused(script.statingIf(true, NO_STATE_FILE), MessageCode.CHAIN_NOT_WAITING);
+    }
+
+    @Test
     void lostStateFileLeadsToAMarkThatOnlyEvidenceOpens() {
         chain.needsKey = "it has half of the power";
         chain.halted = true;

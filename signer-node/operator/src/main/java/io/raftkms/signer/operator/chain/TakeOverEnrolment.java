@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -71,9 +72,7 @@ final class TakeOverEnrolment {
                 .map(PlanRequest.Wanted::newChain)
                 .orElseGet(() -> PlanRequest.Wanted.fromChain(options.height().orElse(null)));
         boolean waits = options.states(Statement.CHAIN_WAITS) && keys().allMatch(this::mayStillWait);
-        if (waits) {
-            requireNoRequestAbove(options.height().orElseThrow() + 1);
-        }
+
         EnrolmentReport report = change().showing(steps)
                 .run(request(wanted.asTakeOver(), without(Statement.CHAIN_WAITS))
                         .statingIf(waits, Statement.NO_STATE_FILE));
@@ -84,19 +83,6 @@ final class TakeOverEnrolment {
     private boolean mayStillWait(KeyReport key) {
         return key.unconfirmed() != null
                 && key.mark().height() <= options.height().orElseThrow();
-    }
-
-    /** Without RPC, only the nodes' requests can show that the given height is outdated. */
-    private void requireNoRequestAbove(long open) {
-        TakeOverProgress.highestAsked(run.connection().status(), id)
-                .filter(asked -> asked > open)
-                .ifPresent(asked -> {
-                    throw new CommandException(
-                            MessageCode.CHAIN_NOT_WAITING,
-                            "chain " + id + " is not halted at height " + open + ": a node has asked to sign at height "
-                                    + asked,
-                            "Look up the chain's newest block again, and give it with --height.");
-                });
     }
 
     private Stream<KeyReport> keys() {
@@ -112,7 +98,13 @@ final class TakeOverEnrolment {
                         .noneMatch(key -> key.chainId().equals(id));
     }
 
-    /** Empty if the files are outdated. */
+    private static boolean isTakeOverByHeight(Remedy step) {
+        return step.command().equals(List.of("chain", "take-over"))
+                && !step.optional()
+                && step.arguments().size() == 1;
+    }
+
+    /** Empty if the plan finds a later signature, and advises the takeover without the files. */
     private Optional<EnrolmentReport> withFoundFiles(String steps) {
         while (true) {
             StateImport read = read();
@@ -120,7 +112,7 @@ final class TakeOverEnrolment {
                 return Optional.of(fromFiles(read, without(Statement.OLD_SIGNER_STOPPED), steps));
             } catch (CommandException refused) {
                 Failure why = refused.failures().get(0);
-                if (why.code() == MessageCode.MARK_BELOW_SIGNATURE) {
+                if (why.advice().remedies().stream().anyMatch(TakeOverEnrolment::isTakeOverByHeight)) {
                     run.say(
                             "note: the key has signed after the state file was read, so the takeover uses the chain's height");
                     files = List.of();

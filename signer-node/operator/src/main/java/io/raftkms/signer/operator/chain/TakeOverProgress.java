@@ -27,7 +27,6 @@ import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -299,13 +298,6 @@ public final class TakeOverProgress {
     static boolean isConnected(ClusterReport report, String chainId) {
         return links(report, chainId).stream()
                 .anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
-    }
-
-    static Optional<Long> highestAsked(ClusterReport report, String chainId) {
-        return links(report, chainId).stream()
-                .flatMap(link -> PositionText.read(link.lastAsked()).stream())
-                .map(HeightRoundStep::height)
-                .max(Comparator.naturalOrder());
     }
 
     private static List<LinkFacts> links(ClusterReport report, String chainId) {

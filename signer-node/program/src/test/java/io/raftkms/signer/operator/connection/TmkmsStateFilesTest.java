@@ -186,7 +186,10 @@ class TmkmsStateFilesTest {
                 current, "config", "check", "--json", etc.resolve("tmkms.toml").toString());
         List<String> texts = new ArrayList<>();
         for (JsonNode notice : new ObjectMapper().readTree(check.out()).get("notices")) {
-            texts.add(notice.get("text").asText());
+            // A notice without a line is about the whole home, such as the next step.
+            if (notice.get("line").asInt() > 0) {
+                texts.add(notice.get("text").asText());
+            }
         }
         return texts;
     }
