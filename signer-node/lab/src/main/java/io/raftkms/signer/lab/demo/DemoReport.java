@@ -31,6 +31,7 @@ public record DemoReport(
         BenchReport.Latency all = load.types().get("all");
         row(out, "votes and proposals signed", Integer.toString(load.signed()));
         row(out, "latency p50 / p99 / max", ms(all.p50Ms()) + " / " + ms(all.p99Ms()) + " / " + ms(all.maxMs()));
+        row(out, "", "(the first votes of new processes that share one machine)");
         row(out, "leader killed (kill -9)", killed);
         row(out, "gap at the failover", ms(gapMs));
         row(out, "votes lost", Long.toString(load.refused() + load.invalid() + load.lost()));
