@@ -1,8 +1,8 @@
 // Measures a remote signer with CometBFT's own signer client, for chaos-tests/benchmarks/versus.
 //
 // Each line of input is a load: the number of requests, and the requests per second, or 0 for back to back. The client asks
-// for a proposal, a prevote and a precommit at each height, and verifies every signature. After each load it prints p50 and
-// p99 of one kind of vote, and the longest time of any request, in milliseconds.
+// for a proposal, a prevote and a precommit at each height, and verifies every signature. After each load it prints p50, p90
+// and p99 of one kind of vote, and the longest time of any request, in milliseconds.
 package main
 
 import (
@@ -77,7 +77,7 @@ func run() error {
 			return err
 		}
 		slices.Sort(latencies)
-		fmt.Println(percentile(latencies, 50), percentile(latencies, 99), milliseconds(longest))
+		fmt.Println(percentile(latencies, 50), percentile(latencies, 90), percentile(latencies, 99), milliseconds(longest))
 	}
 }
 
@@ -158,8 +158,9 @@ func (l *load) verify(message, signature []byte) error {
 	return nil
 }
 
+// The nearest rank, so that p99 of a short load is its slowest vote.
 func percentile(sorted []time.Duration, rank int) float64 {
-	return milliseconds(sorted[(len(sorted)-1)*rank/100])
+	return milliseconds(sorted[(len(sorted)*rank+99)/100-1])
 }
 
 func milliseconds(duration time.Duration) float64 {
