@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.GroupConfiguration;
@@ -33,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -182,13 +182,15 @@ class ReplicatedDefinitionsTest {
 
     /** Repeats the change until it is committed: on a busy machine, leadership can move meanwhile. */
     private static void changeGroup(TestMembers members, GroupChange change, Predicate<GroupConfiguration> done) {
-        soon().ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
+        soon().untilAsserted(() -> {
             ClusterMember leader = members.member(members.leader()).member();
             if (!done.test(leader.group())) {
-                leader.changeGroup(change, leader.group(), Duration.ofSeconds(10))
-                        .get();
+                Throwable refusal =
+                        catchThrowable(() -> leader.changeGroup(change, leader.group(), Duration.ofSeconds(10))
+                                .get());
+                assertThat(refusal).as("%s on %s", change, leader.self()).isNull();
             }
-            return leader.group().settled() && done.test(leader.group());
+            assertThat(leader.group()).matches(GroupConfiguration::settled).matches(done);
         });
     }
 
