@@ -21,10 +21,3 @@ waits() {
       # The next timeout ends only the wait for the public key.
       asked != "" && ($3 == "Received") == (asked == "committed") { print $3, $1 - since; asked = "" }'
 }
-
-# Reads a node's log, and prints the milliseconds from each decision on a prevote to that on the precommit: the head start of a guessed precommit.
-head_starts() {
-  signer_events |
-    awk '$2 == "from" && $3 == "prevote" { since = $1 }
-      $2 == "from" && $3 == "precommit" && since != "" { print $1 - since; since = "" }'
-}

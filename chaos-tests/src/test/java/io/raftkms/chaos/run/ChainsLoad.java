@@ -23,9 +23,6 @@ import java.util.function.IntPredicate;
 
 /** A simulated validator node for each chain. The nodes take turns, one height each, so the total rate is always the same. */
 final class ChainsLoad implements AutoCloseable {
-    /** Signatures a second: about what 200 chains with blocks of six seconds need. */
-    static final int RATE = 60;
-
     /** The heights after which a node has confirmed the mark of its new chain. */
     private static final int CONFIRMING = 3;
 
@@ -73,15 +70,6 @@ final class ChainsLoad implements AutoCloseable {
         Duration prevote(double quantile) {
             return prevotes.get((int) (quantile * prevotes.size()));
         }
-    }
-
-    /**
-     * Signs at {@link #RATE}, and returns the median time of a prevote.
-     *
-     * @param goOn gets the number of heights that are done
-     */
-    Duration signWhile(IntPredicate goOn) throws InterruptedException {
-        return sign(Pace.perSecond(RATE), goOn).prevote(0.5);
     }
 
     /** @param goOn gets the number of heights that are done */

@@ -11,8 +11,6 @@ import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Checker.Hearing;
 import io.raftkms.chaos.judge.Checker.Violation;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
-import io.raftkms.chaos.reports.ReportPage;
-import io.raftkms.chaos.reports.SoakResult;
 import io.raftkms.chaos.run.MajorityCheck.Blackout;
 import io.raftkms.chaos.run.Options.Host;
 import io.raftkms.chaos.run.Run.Distance;
@@ -141,7 +139,6 @@ public final class Soak {
                     run -> run(soak, directory, run, report.resolve("bundle")));
             Files.createDirectories(report);
             result.write(report);
-            new ReportPage(List.of(result)).write(report.resolve("report.md"));
             result.violations().forEach(found -> System.out.println("VIOLATION: " + found));
             result.slow().forEach(slow -> System.out.println("slow: every member was ready only " + slow));
             System.out.println("longest wait of a node while a majority was up: " + result.longestWaitMillis() + " ms");
@@ -157,7 +154,7 @@ public final class Soak {
                     result.faults().size(),
                     result.slow().size(),
                     result.violations().size(),
-                    report.resolve("report.md"));
+                    report.resolve(SoakResult.FILE));
             return result.passed();
         });
     }

@@ -1,4 +1,4 @@
-package io.raftkms.chaos.reports;
+package io.raftkms.chaos.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Everything that a report shows of a run. It is kept as JSON, so that one page can show several runs.
+ * The figures of a soak, which it leaves as JSON.
  *
  * @param commit of the program and of the run
  * @param again a command line that repeats the run
@@ -32,7 +32,7 @@ import java.util.List;
  * @param slow a line for each time that it took over half a minute until every member was ready again. Nodes may have
  *     been served in the meantime
  * @param brokeOff why the run ended before its time, such as members that did not come back; empty if it did not
- * @param longestWaitMillis the longest wait of an honest node while a majority was up; null in files of earlier runs
+ * @param longestWaitMillis the longest wait of an honest node while a majority was up
  */
 public record SoakResult(
         String commit,
@@ -58,19 +58,10 @@ public record SoakResult(
         List<String> violations,
         List<String> slow,
         String brokeOff,
-        Long longestWaitMillis) {
-    public SoakResult {
-        // Files of earlier runs do not have these.
-        slow = slow == null ? List.of() : slow;
-        brokeOff = brokeOff == null ? "" : brokeOff;
-    }
+        long longestWaitMillis) {
 
     /** A long wait of a node, in milliseconds since the begin of the run. */
-    public record Pause(String node, long fromMillis, long toMillis, boolean lost) {
-        long lengthMillis() {
-            return toMillis - fromMillis;
-        }
-    }
+    public record Pause(String node, long fromMillis, long toMillis, boolean lost) {}
 
     /** A time span, in milliseconds since the begin of the run. */
     public record Span(long fromMillis, long toMillis) {}
@@ -78,7 +69,7 @@ public record SoakResult(
     /** Shorter waits are not kept: even an election on a quiet machine takes longer. */
     public static final Duration LONG_WAIT = Duration.ofMillis(300);
 
-    /** Name of the file with the result, in the directory of a report. */
+    /** Name of the file with the result. */
     public static final String FILE = "soak.json";
 
     public boolean passed() {
@@ -86,17 +77,7 @@ public record SoakResult(
     }
 
     public void write(Path directory) throws IOException {
-        writeTo(directory.resolve(FILE));
-    }
-
-    void writeTo(Path file) throws IOException {
-        Files.writeString(file, new ObjectMapper().writeValueAsString(this) + "\n");
-    }
-
-    /** Reads what {@link #write} left in a directory, or the file itself. */
-    public static SoakResult read(Path written) throws IOException {
-        Path file = Files.isDirectory(written) ? written.resolve(FILE) : written;
-        return new ObjectMapper().readValue(file.toFile(), SoakResult.class);
+        Files.writeString(directory.resolve(FILE), new ObjectMapper().writeValueAsString(this) + "\n");
     }
 
     /**

@@ -1,2 +1,0 @@
-/** Pages and pictures about runs. */
-package io.raftkms.chaos.reports;
