@@ -204,7 +204,7 @@ public record Program(
     }
 
     /**
-     * Runs a command in a JVM that stays.
+     * Runs a command in a long-running JVM that all commands share, which saves the time to start Java.
      *
      * @param merged whether standard error is part of the output
      * @return empty if nothing ran, because the command needs a process of its own

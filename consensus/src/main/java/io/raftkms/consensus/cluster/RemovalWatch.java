@@ -80,9 +80,10 @@ final class RemovalWatch implements Runnable {
                 member.clients.status(other, new byte[0], ANSWER).whenComplete((facts, failure) -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause instanceof PeerCallException refused
-                            && refused.groupWithout().orElse(-1) > known.index()) {
+                            && refused.excludingMembershipIndex().orElse(-1) > known.index()) {
                         halt(other + " reports the membership from log entry "
-                                + refused.groupWithout().getAsLong() + ", which does not include this member");
+                                + refused.excludingMembershipIndex().getAsLong()
+                                + ", which does not include this member");
                     }
                 });
             }

@@ -6,23 +6,23 @@ import java.util.OptionalLong;
 public final class PeerCallException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final long groupWithout;
+    private final long excludingMembershipIndex;
 
     public PeerCallException(String message, Throwable cause) {
         this(message, cause, OptionalLong.empty());
     }
 
-    /** @param groupWithout see {@link #groupWithout()} */
-    public PeerCallException(String message, Throwable cause, OptionalLong groupWithout) {
+    /** @param excludingMembershipIndex see {@link #excludingMembershipIndex()} */
+    public PeerCallException(String message, Throwable cause, OptionalLong excludingMembershipIndex) {
         super(message, cause);
-        this.groupWithout = groupWithout.orElse(-1);
+        this.excludingMembershipIndex = excludingMembershipIndex.orElse(-1);
     }
 
     /**
      * If the other member refused the call because this member is not in the committed membership, the index of that
      * configuration entry; empty on any other failure.
      */
-    public OptionalLong groupWithout() {
-        return groupWithout < 0 ? OptionalLong.empty() : OptionalLong.of(groupWithout);
+    public OptionalLong excludingMembershipIndex() {
+        return excludingMembershipIndex < 0 ? OptionalLong.empty() : OptionalLong.of(excludingMembershipIndex);
     }
 }

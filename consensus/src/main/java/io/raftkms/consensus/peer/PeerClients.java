@@ -467,7 +467,7 @@ public final class PeerClients implements AutoCloseable {
                 future.completeExceptionally(new PeerCallException(
                         "No reply from " + whom + ": " + CallFailure.of(failure),
                         failure,
-                        CallerInterceptor.groupWithout(failure)));
+                        CallerInterceptor.excludingMembershipIndex(failure)));
             }
 
             @Override

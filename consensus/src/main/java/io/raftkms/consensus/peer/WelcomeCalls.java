@@ -63,7 +63,7 @@ public final class WelcomeCalls implements AutoCloseable {
                         CALLER,
                         port,
                         ConnectionStage.CERTIFICATE_REFUSED,
-                        CallerInterceptor.groupWithout(failure).isPresent() ? NO_MEMBER : why)));
+                        CallerInterceptor.excludingMembershipIndex(failure).isPresent() ? NO_MEMBER : why)));
             default ->
                 tls.probe()
                         .start(CALLER, port, PROBE_STEP)

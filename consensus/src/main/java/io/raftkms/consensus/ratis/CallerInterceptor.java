@@ -123,7 +123,7 @@ public final class CallerInterceptor implements ServerInterceptor {
      * configuration entry; otherwise empty. If the entry is newer than any configuration entry that this member knows,
      * this member was removed.
      */
-    public static OptionalLong groupWithout(Throwable failure) {
+    public static OptionalLong excludingMembershipIndex(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         String text = status.getDescription();
         int at = text == null ? -1 : text.lastIndexOf(NOT_IN_GROUP + OF_ENTRY);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("lifecycle")
+@Tag("long")
 class FailoverTest extends OwnCluster {
     private static final Ask PREVOTE = Ask.prevote(5, 0, 'A');
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How members react to one whose files are lost, outdated or copied. Uses real files. */
-@Tag("lifecycle")
+@Tag("long")
 class HelloTest {
     @TempDir
     Path directory;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How members react if code inside Ratis is slow or fails at a chosen point. */
-@Tag("lifecycle")
+@Tag("long")
 class InjectedFaultsTest {
     private static final Duration LONG = Duration.ofSeconds(40);
     private static final String APPEND_ARRIVES = "RaftServerImpl.appendEntries";

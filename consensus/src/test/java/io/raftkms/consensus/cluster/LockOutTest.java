@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Running members and a relay refuse removed members and replaced certificates. */
-@Tag("lifecycle")
+@Tag("long")
 class LockOutTest extends OwnCluster {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Members whose files were restored from an earlier time. The files are copied while the members run, so they look as
  * after a crash.
  */
-@Tag("lifecycle")
+@Tag("long")
 class RestoredMembersTest {
     private static final int KNOWN_TO_ALL = 3;
     private static final int KNOWN_TO_ONE = 8;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader refuses changes that would leave a cluster unable to lose a member: decision 0057. */
-@Tag("lifecycle")
+@Tag("long")
 class SmallGroupsTest extends OwnCluster {
     @Test
     void groupOfOneTakesNoVoterIn() {

@@ -25,7 +25,7 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("lifecycle")
+@Tag("long")
 class SnapshotTest extends OwnCluster {
     private static final int VOTES = 80;
 

@@ -59,7 +59,7 @@ class StartFaultsTest extends OwnCluster {
     }
 
     /** Slow, because Ratis retries for some seconds. */
-    @Tag("lifecycle")
+    @Tag("long")
     @Test
     void directoryInThePlaceOfRaftsLock() throws IOException {
         cluster.start(self);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * snapshots (never, often, sometimes) and in how they split and purge the log. Then each restarts with the
  * configuration of the next member.
  */
-@Tag("lifecycle")
+@Tag("long")
 class ThreeConfigurationsTest extends OwnCluster {
     private static final int COMMANDS = 90;
     private static final SizeInBytes SMALL = SizeInBytes.valueOf("4KB");

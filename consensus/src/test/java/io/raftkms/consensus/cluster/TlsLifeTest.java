@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Certificates are replaced, revoked and expire while the members are running. */
-@Tag("lifecycle")
+@Tag("long")
 class TlsLifeTest extends OwnCluster {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("lifecycle")
+@Tag("long")
 class GroupRedeliveryTest {
     @AutoClose
     private LoneFollower follower;

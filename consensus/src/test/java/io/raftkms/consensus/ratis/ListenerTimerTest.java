@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("lifecycle")
+@Tag("long")
 class ListenerTimerTest {
     private final MemberThreads threads =
             new MemberThreads(new MemberId("a", "0000000000000001"), (fault, detail, cause) -> {});

@@ -20,7 +20,7 @@ public record KeyPushRequest(List<Delivery> deliveries, List<Confirmation> confi
      * @param gifts keys and shares that the command has read
      * @param defined addresses of keys of defined chains: the asked member sends its own whole key, or an empty share file. Never its share
      */
-    public record Delivery(String member, String fingerprint, List<KeyGift> gifts, List<String> defined) {
+    public record Delivery(String member, String fingerprint, List<KeyPayload> gifts, List<String> defined) {
         public Delivery {
             gifts = gifts == null ? List.of() : List.copyOf(gifts);
             defined = defined == null ? List.of() : List.copyOf(defined);

@@ -30,5 +30,17 @@ public record PlanReport(
     public record Call(
             @Nullable EnrolRequest enrol,
             @Nullable ImportRequest importing,
-            @Nullable RaiseRequest raise) {}
+            @Nullable RaiseRequest raise) {
+        public static Call toEnrol(EnrolRequest request) {
+            return new Call(request, null, null);
+        }
+
+        public static Call toImport(ImportRequest request) {
+            return new Call(null, request, null);
+        }
+
+        public static Call toRaise(RaiseRequest request) {
+            return new Call(null, null, request);
+        }
+    }
 }

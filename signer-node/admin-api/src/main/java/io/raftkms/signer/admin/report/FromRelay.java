@@ -50,13 +50,20 @@ public record FromRelay(
         unreachable = Objects.requireNonNullElse(unreachable, List.of());
     }
 
-    /** Of a relay that serves the networks of this release. */
-    public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
-        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null, false, null);
+    /** The report of a relay of this release. {@link #withMeasurements} completes it. */
+    public static FromRelay current(
+            String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
+        return new FromRelay(
+                version, links, warnings, instance, process, NetworkSetting.names(), null, List.of(), false, null);
     }
 
-    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing, boolean waits, JournalPage page) {
-        return new FromRelay(version, links, warnings, instance, process, networks, used, failing, waits, page);
+    public FromRelay withMeasurements(AuthorityFacts used, List<ProbedPort> failing, JournalPage page) {
+        return new FromRelay(version, links, warnings, instance, process, networks, used, failing, waiting, page);
+    }
+
+    public FromRelay withWaiting(boolean waits) {
+        return new FromRelay(
+                version, links, warnings, instance, process, networks, authorities, unreachable, waits, journal);
     }
 
     /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */

@@ -240,17 +240,7 @@ class NetworkStatusTest {
                 Optional.empty(),
                 LastAnswers.NONE,
                 Optional.of(Instant.EPOCH));
-        FromRelay said = new FromRelay(
-                "0.1.0",
-                LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)),
-                List.of(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                false,
-                null);
+        FromRelay said = OlderRelays.report("0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of());
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)

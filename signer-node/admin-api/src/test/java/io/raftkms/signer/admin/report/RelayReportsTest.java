@@ -101,8 +101,8 @@ class RelayReportsTest {
     @Test
     void relayCannotPutControlCharactersIntoTheStatus() {
         UnsignedRequests said = new UnsignedRequests("\u001b[2J", "a\nb", "\n", true, 1, -5, null, null, false, null);
-        byte[] report = AdminJson.bytes(
-                new FromRelay("1", List.of(link(new LinkReasons("\n", said, null, null))), List.of(), "host\n:1", 1));
+        byte[] report = AdminJson.bytes(FromRelay.current(
+                "1", List.of(link(new LinkReasons("\n", said, null, null))), List.of(), "host\n:1", 1));
 
         FromRelay read = FromRelay.read(report, List.of("chain-1"));
 

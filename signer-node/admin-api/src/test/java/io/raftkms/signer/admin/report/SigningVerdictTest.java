@@ -273,19 +273,12 @@ class SigningVerdictTest {
 
     @Test
     void keepsOfARelaysReportOnlyPlainTextAboutItsOwnChains() {
-        FromRelay said = new FromRelay(
+        FromRelay said = OlderRelays.report(
                 "1\u001b[2J",
                 List.of(
                         link("chain-1", "admitted", null, new MemberFacts.Answers(null, 0, 9, null, false, null)),
                         link("chain-2", "admitted", null, refused(9, "no"))),
-                List.of("first\nREADY"),
-                null,
-                null,
-                null,
-                null,
-                null,
-                false,
-                null);
+                List.of("first\nREADY"));
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
 

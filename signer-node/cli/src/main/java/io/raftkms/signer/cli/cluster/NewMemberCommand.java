@@ -8,6 +8,7 @@ import io.raftkms.signer.operator.chain.KeyPush;
 import io.raftkms.signer.operator.cluster.JoinGoal;
 import io.raftkms.signer.operator.cluster.MembershipChange;
 import io.raftkms.signer.operator.cluster.NewMemberHome;
+import io.raftkms.signer.operator.cluster.NewMemberSteps;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
 import io.raftkms.signer.operator.host.Environment;
@@ -87,7 +88,7 @@ abstract class NewMemberCommand extends MembershipCommand {
                 NewMemberHome home = new NewMemberHome(goal, configuration, environment);
                 require(certificateDays >= 1 && certificateDays <= 36_500, "--certificate-days must be 1 to 36500");
                 NewMemberHome.Created created = home.create(authority, out, Duration.ofDays(certificateDays));
-                result.print(created.made(), text -> home.print(created, text));
+                result.print(created.made(), text -> new NewMemberSteps(goal, configuration).print(created, text));
             } else if (goal.argument().contains("#")) {
                 joining.requireAbsent(this);
                 JoiningMember joiner = JoiningMember.parse(goal.argument());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /** The newest blocks of each chain in {@code top}, one character for each, between a heading and a legend. */
 @NullMarked
 final class BlockRows {
-    /** Of an ordinary terminal, without the last column. */
+    /** The 80 columns of a standard terminal, less the last column. */
     private static final int WIDTH = 79;
 
     private static final int MOST_BLOCKS = 50;

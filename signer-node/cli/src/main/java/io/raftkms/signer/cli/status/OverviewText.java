@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * number of rows are cut to one row, and then only counted.
  */
 final class OverviewText {
-    /** Of an ordinary terminal, without the last column: erasing the rest of a line also erases that one. */
+    /** The 80 columns of a standard terminal, less the last column, which is lost when the rest of a line is erased. */
     private static final int WIDTH = 79;
 
     private static final String INDENT = "  ";

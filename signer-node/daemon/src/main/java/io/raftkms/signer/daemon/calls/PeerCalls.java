@@ -15,8 +15,8 @@ import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.FileChainsReport;
 import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.JournalPage;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHolding;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.Stretch;
@@ -391,7 +391,7 @@ public final class PeerCalls {
     @SuppressWarnings("ArrayRecordComponent") // for JSON
     public record SealingOffer(byte[] key, byte[] voucher, String refusal) {}
 
-    public record GivenKeys(List<KeyGift> gifts) {
+    public record GivenKeys(List<KeyPayload> gifts) {
         /** This many keys of the largest type fit into one message. */
         public static final int MOST = 64;
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LedgerNotes {
-    /** One for each second that a check lasts. */
+    /** A note is taken once a second, so this limit covers a check that lasts about a minute. */
     private static final int MOST = 64;
 
     private final String chainId;

@@ -2,7 +2,7 @@ package io.raftkms.signer.daemon.keys;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.AskedKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.GivenKeys;
@@ -62,7 +62,7 @@ public final class KeyEntrance {
 
     CompletableFuture<TakenKeys> takePlain(MemberId caller, GivenKeys given) {
         if (self.isInvited()) {
-            given.gifts().forEach(KeyGift::wipe);
+            given.gifts().forEach(KeyPayload::wipe);
             return refused(OLDER_SENDER);
         }
         return take.answer(caller, given);

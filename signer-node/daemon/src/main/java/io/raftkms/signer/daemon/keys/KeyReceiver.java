@@ -10,8 +10,8 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHolding;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.daemon.calls.PeerCalls.AskedKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.GivenKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.HeldKeys;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the keys that a voter with keys gives to this member, and says which keys the member has. No answer contains a
- * secret. A gift that the member has already is accepted and changes nothing. These gifts are refused:
+ * secret. A payload that the member has already is accepted and changes nothing. These payloads are refused:
  *
  * <ul>
  *   <li>any, on a witness or a listener,
@@ -102,7 +102,7 @@ public final class KeyReceiver {
     /** Answers {@link PeerCalls#GIVE_KEYS}, when the files are durable. */
     public CompletableFuture<TakenKeys> take(MemberId caller, GivenKeys given) {
         return CompletableFuture.supplyAsync(() -> new TakenKeys(store(caller, given.gifts())), blocking)
-                .whenComplete((taken, failure) -> given.gifts().forEach(KeyGift::wipe));
+                .whenComplete((taken, failure) -> given.gifts().forEach(KeyPayload::wipe));
     }
 
     /** The threshold of this member's share of a key; empty if it has none. Reads from the disk. */
@@ -131,45 +131,45 @@ public final class KeyReceiver {
         }
     }
 
-    private List<String> store(MemberId caller, List<KeyGift> gifts) {
+    private List<String> store(MemberId caller, List<KeyPayload> gifts) {
         synchronized (store) {
             return storeAll(caller, gifts);
         }
     }
 
-    private List<String> storeAll(MemberId caller, List<KeyGift> gifts) {
+    private List<String> storeAll(MemberId caller, List<KeyPayload> gifts) {
         KeyInventory inventory = store.inventory();
         Set<ConsensusPublicKey> written = new HashSet<>();
         Map<ConsensusPublicKey, VerifiedKey> opened = opened();
         List<ChainDefinition> defined = withRotated(chains.get().values());
         Set<String> refusals = new LinkedHashSet<>();
         PushedKeyWriter writer = null;
-        for (KeyGift gift : gifts) {
+        for (KeyPayload payload : gifts) {
             try {
-                if (!written.add(gift.key())) {
+                if (!written.add(payload.key())) {
                     inventory = store.inventory();
                 }
-                boolean share = gift.threshold() != null;
-                boolean converts = gift.secret() != null
-                        && isDefinedAs(gift.key(), !share)
-                        && holding(gift.key(), !share, inventory, opened).isPresent();
+                boolean share = payload.threshold() != null;
+                boolean converts = payload.secret() != null
+                        && isDefinedAs(payload.key(), !share)
+                        && holding(payload.key(), !share, inventory, opened).isPresent();
                 if (!converts) {
-                    requireDefinedForm(gift, defined, inventory);
+                    requireDefinedForm(payload, defined, inventory);
                 }
                 Optional<KeyHolding> present = converts
-                        ? holding(gift.key(), share, inventory, opened)
-                        : holdings(gift.key(), inventory, opened).stream().findFirst();
-                boolean fills = fillsEmptyFile(caller, gift, present);
-                if (fills || isNew(gift, present)) {
+                        ? holding(payload.key(), share, inventory, opened)
+                        : holdings(payload.key(), inventory, opened).stream().findFirst();
+                boolean fills = fillsEmptyFile(caller, payload, present);
+                if (fills || isNew(payload, present)) {
                     writer = writer == null ? writer() : writer;
-                    write(caller, gift, writer, fills);
-                    audit.pushed("stored", caller, gift.key(), gift.what());
-                    LOG.info("key {}: stored the {} from {}", address(gift), gift.what(), caller.name());
+                    write(caller, payload, writer, fills);
+                    audit.pushed("stored", caller, payload.key(), payload.what());
+                    LOG.info("key {}: stored the {} from {}", address(payload), payload.what(), caller.name());
                 }
             } catch (KeyFaultException e) {
                 // One line for each call, so that a broken member cannot push other lines out of the audit's queue.
                 if (refusals.isEmpty()) {
-                    audit.pushed("refused", caller, gift.key(), gift.what() + ": " + e.getMessage());
+                    audit.pushed("refused", caller, payload.key(), payload.what() + ": " + e.getMessage());
                 }
                 refusals.add(e.getMessage());
             }
@@ -197,51 +197,51 @@ public final class KeyReceiver {
                 .toList();
     }
 
-    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined, KeyInventory inventory)
-            throws KeyFaultException {
+    private static void requireDefinedForm(
+            KeyPayload payload, Collection<ChainDefinition> defined, KeyInventory inventory) throws KeyFaultException {
         List<ChainDefinition> using = defined.stream()
-                .filter(chain -> chain.publicKey().equals(gift.publicKey()))
+                .filter(chain -> chain.publicKey().equals(payload.publicKey()))
                 .toList();
         for (ChainDefinition chain : using) {
-            if ((chain.threshold() == null) != (gift.threshold() == null)) {
+            if ((chain.threshold() == null) != (payload.threshold() == null)) {
                 throw refusal(
-                        gift,
+                        payload,
                         "chain " + chain.id() + " uses the key "
                                 + (chain.threshold() == null ? "as a whole key" : "as a threshold key"));
             }
         }
-        if (gift.secret() == null && using.isEmpty() && inventory.deleted().contains(address(gift))) {
-            throw refusal(gift, DELETED);
+        if (payload.secret() == null && using.isEmpty() && inventory.deleted().contains(address(payload))) {
+            throw refusal(payload, DELETED);
         }
     }
 
     /** This member's own operator may import a share into a pushed file that has none. */
-    private boolean fillsEmptyFile(MemberId caller, KeyGift gift, Optional<KeyHolding> present) {
+    private boolean fillsEmptyFile(MemberId caller, KeyPayload payload, Optional<KeyHolding> present) {
         return caller.equals(member.self())
-                && gift.secret() != null
-                && gift.threshold() != null
-                && Files.exists(store.shareFile(gift.key()))
+                && payload.secret() != null
+                && payload.threshold() != null
+                && Files.exists(store.shareFile(payload.key()))
                 && present.filter(held -> held.index() == 0 && held.threshold() != null)
                         .isPresent();
     }
 
-    private static boolean isNew(KeyGift gift, Optional<KeyHolding> present) throws KeyFaultException {
+    private static boolean isNew(KeyPayload payload, Optional<KeyHolding> present) throws KeyFaultException {
         if (present.isEmpty()) {
             return true;
         }
         KeyHolding held = present.get();
         if (held.problem() != null) {
-            throw refusal(gift, held.problem());
+            throw refusal(payload, held.problem());
         }
-        boolean same = (held.threshold() == null) == (gift.threshold() == null)
-                && (gift.threshold() == null
-                        || gift.secret() == null
-                        || (gift.threshold().equals(held.threshold())
-                                && held.index() == gift.index()
-                                && held.publicShares().contains(hex(share(gift)))));
+        boolean same = (held.threshold() == null) == (payload.threshold() == null)
+                && (payload.threshold() == null
+                        || payload.secret() == null
+                        || (payload.threshold().equals(held.threshold())
+                                && held.index() == payload.index()
+                                && held.publicShares().contains(hex(share(payload)))));
         if (!same) {
             throw refusal(
-                    gift,
+                    payload,
                     held.place() + " already holds "
                             + (held.threshold() == null
                                     ? "the whole key"
@@ -251,36 +251,38 @@ public final class KeyReceiver {
         return false;
     }
 
-    private void write(MemberId caller, KeyGift gift, PushedKeyWriter writer, boolean fills) throws KeyFaultException {
-        if (gift.threshold() == null) {
+    private void write(MemberId caller, KeyPayload payload, PushedKeyWriter writer, boolean fills)
+            throws KeyFaultException {
+        if (payload.threshold() == null) {
             try (SecretSeed seed =
-                    SecretSeed.of(gift.key().type(), gift.secret()).orElseThrow(() -> mismatch(gift))) {
-                if (!seed.publicKey().equals(gift.key())) {
-                    throw mismatch(gift);
+                    SecretSeed.of(payload.key().type(), payload.secret()).orElseThrow(() -> mismatch(payload))) {
+                if (!seed.publicKey().equals(payload.key())) {
+                    throw mismatch(payload);
                 }
                 writer.store(seed);
             }
-        } else if (gift.secret() == null) {
-            writer.store(gift.key(), gift.threshold(), List.of(), false);
+        } else if (payload.secret() == null) {
+            writer.store(payload.key(), payload.threshold(), List.of(), false);
         } else {
-            KeyShare share = share(gift);
+            KeyShare share = share(payload);
             // One share alone cannot be checked. So it is taken only from this member's own operator.
-            boolean ownImport = gift.publicShares().isEmpty() && caller.equals(member.self());
-            if (!ownImport && !fits(share, gift.publicShares())) {
-                throw mismatch(gift);
+            boolean ownImport = payload.publicShares().isEmpty() && caller.equals(member.self());
+            if (!ownImport && !fits(share, payload.publicShares())) {
+                throw mismatch(payload);
             }
-            if (gift.splitId() != null) {
-                writer.noteSplit(gift.key(), gift.splitId());
+            if (payload.splitId() != null) {
+                writer.noteSplit(payload.key(), payload.splitId());
             }
-            writer.store(gift.key(), gift.threshold(), List.of(share), fills);
+            writer.store(payload.key(), payload.threshold(), List.of(share), fills);
         }
     }
 
-    private static KeyShare share(KeyGift gift) throws KeyFaultException {
+    private static KeyShare share(KeyPayload payload) throws KeyFaultException {
         try {
-            return KeyShare.of(gift.key(), gift.threshold(), gift.index(), gift.generation(), gift.secret());
+            return KeyShare.of(
+                    payload.key(), payload.threshold(), payload.index(), payload.generation(), payload.secret());
         } catch (IllegalArgumentException e) {
-            throw mismatch(gift);
+            throw mismatch(payload);
         }
     }
 
@@ -389,15 +391,15 @@ public final class KeyReceiver {
         return HexFormat.of().formatHex(share.publicShare().toByteArray());
     }
 
-    private static String address(KeyGift gift) {
-        return ConsensusAddress.of(gift.key()).hex();
+    private static String address(KeyPayload payload) {
+        return ConsensusAddress.of(payload.key()).hex();
     }
 
-    private static KeyFaultException mismatch(KeyGift gift) {
-        return refusal(gift, "the secret does not belong to this public key");
+    private static KeyFaultException mismatch(KeyPayload payload) {
+        return refusal(payload, "the secret does not belong to this public key");
     }
 
-    private static KeyFaultException refusal(KeyGift gift, String why) {
-        return new KeyFaultException(MessageCode.KEY_NOT_STORED, "key " + address(gift) + ": " + why);
+    private static KeyFaultException refusal(KeyPayload payload, String why) {
+        return new KeyFaultException(MessageCode.KEY_NOT_STORED, "key " + address(payload) + ": " + why);
     }
 }

@@ -12,10 +12,10 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.KeyPushReport;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Confirmation;
@@ -266,7 +266,7 @@ public final class KeySender {
         return CompletableFuture.supplyAsync(() -> deliverAll(request), blocking)
                 .thenCompose(delivered -> delivered)
                 .whenComplete((report, failure) ->
-                        request.deliveries().forEach(one -> one.gifts().forEach(KeyGift::wipe)));
+                        request.deliveries().forEach(one -> one.gifts().forEach(KeyPayload::wipe)));
     }
 
     private void remember(Confirmation confirmed) {
@@ -328,17 +328,17 @@ public final class KeySender {
         KeyInventory inventory = store.inventory();
         try (OwnSecrets secrets = new OwnSecrets(inventory, files)) {
             for (Delivery delivery : request.deliveries()) {
-                List<KeyGift> gifts = new ArrayList<>(delivery.gifts());
+                List<KeyPayload> gifts = new ArrayList<>(delivery.gifts());
                 for (String address : delivery.defined()) {
                     ChainDefinition chain = defined.get(address);
                     StoredKey file = withoutChain.get(address);
                     try {
                         gifts.add(
                                 chain == null
-                                        ? secrets.giftFor(
+                                        ? secrets.payloadFor(
                                                 file.publicKey().orElseThrow(),
                                                 file.isShare() ? file.threshold() : null)
-                                        : secrets.giftFor(chain.key().publicKey(), thresholdOf(chain, inventory)));
+                                        : secrets.payloadFor(chain.key().publicKey(), thresholdOf(chain, inventory)));
                     } catch (KeyFaultException e) {
                         problems.add(member.self().name() + " cannot send "
                                 + (chain == null ? "key " + address : "the key of " + chain.id()) + ": "
@@ -346,7 +346,7 @@ public final class KeySender {
                     }
                 }
                 outcomes.add(
-                        deliver(delivery, gifts).whenComplete((refusals, failure) -> gifts.forEach(KeyGift::wipe)));
+                        deliver(delivery, gifts).whenComplete((refusals, failure) -> gifts.forEach(KeyPayload::wipe)));
             }
         }
         return all(outcomes).thenApply(refusals -> {
@@ -362,7 +362,7 @@ public final class KeySender {
                 : own.thresholdOf(chain.key().publicKey(), inventory).orElse(chain.threshold());
     }
 
-    private CompletableFuture<List<String>> deliver(Delivery delivery, List<KeyGift> gifts) {
+    private CompletableFuture<List<String>> deliver(Delivery delivery, List<KeyPayload> gifts) {
         Optional<MemberSettings.Member> receiver = holders().stream()
                 .filter(one -> one.id().toString().equals(delivery.member()))
                 .findFirst();
@@ -432,7 +432,8 @@ public final class KeySender {
     /** Before the call: the secret may arrive even if the answer is lost. */
     private void auditSent(MemberId receiver, GivenKeys part, String addressee) {
         part.gifts()
-                .forEach(gift -> audit.pushed("sent", receiver, gift.key(), gift.what() + ", only to " + addressee));
+                .forEach(payload ->
+                        audit.pushed("sent", receiver, payload.key(), payload.what() + ", only to " + addressee));
     }
 
     private CompletableFuture<SealingOffer> offer(MemberSettings.Member from, String fingerprint) {

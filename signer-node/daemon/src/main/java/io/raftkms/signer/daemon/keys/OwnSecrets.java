@@ -4,7 +4,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.home.keys.KeyInventory;
@@ -33,9 +33,9 @@ public final class OwnSecrets implements AutoCloseable {
      *
      * @param threshold null for a whole key
      */
-    public KeyGift giftFor(ConsensusPublicKey key, Integer threshold) throws KeyFaultException {
+    public KeyPayload payloadFor(ConsensusPublicKey key, Integer threshold) throws KeyFaultException {
         if (threshold != null) {
-            return KeyGift.emptyShare(key, threshold);
+            return KeyPayload.emptyShare(key, threshold);
         }
         String address = ConsensusAddress.of(key).hex();
         for (StoredKey file : List.copyOf(unread)) {
@@ -50,7 +50,7 @@ public final class OwnSecrets implements AutoCloseable {
             throw new KeyFaultException(
                     MessageCode.KEY_MISSING, "the key is not in any of this member's files" + unreadable);
         }
-        return KeyGift.whole(read.get(key));
+        return KeyPayload.whole(read.get(key));
     }
 
     private void open(StoredKey file) {

@@ -50,7 +50,7 @@ public final class Candidacy {
     private final FailoverBudget budget;
     private final LongSupplier nanoTime;
     private final CompletableFuture<Void> firstLeader;
-    private final Set<Handicap> against = EnumSet.noneOf(Handicap.class);
+    private final Set<LeaderObstacle> against = EnumSet.noneOf(LeaderObstacle.class);
 
     private boolean stands = true;
     private boolean needed;
@@ -67,11 +67,11 @@ public final class Candidacy {
         this.raftSinceNanos = nanoTime.getAsLong();
     }
 
-    synchronized Set<Handicap> against() {
+    synchronized Set<LeaderObstacle> against() {
         return EnumSet.copyOf(against);
     }
 
-    public synchronized boolean hasReason(Handicap reason) {
+    public synchronized boolean hasReason(LeaderObstacle reason) {
         return against.contains(reason);
     }
 
@@ -88,7 +88,7 @@ public final class Candidacy {
      * Says whether a reason applies from now on. This takes effect at the next election; a present leader stays leader
      * until another member can take over.
      */
-    public synchronized void setReason(Handicap reason, boolean holds) {
+    public synchronized void setReason(LeaderObstacle reason, boolean holds) {
         if (holds ? against.add(reason) : against.remove(reason)) {
             decide();
         }
@@ -103,7 +103,7 @@ public final class Candidacy {
         // Before Raft runs, nobody could have been elected.
         Duration runs = sinceRaftStarted();
         Duration limit = firstLeader.isDone() ? budget.unfitStands() : budget.unfitStandsAtStart();
-        if (against.contains(Handicap.WITNESS) && firstLeader.isDone()) {
+        if (against.contains(LeaderObstacle.WITNESS) && firstLeader.isDone()) {
             limit = budget.witnessStands();
         }
         return runs.compareTo(limit) >= 0 && member.sinceLeaderHeard().compareTo(limit) >= 0;
@@ -123,7 +123,7 @@ public final class Candidacy {
             decide();
             ask = !against.isEmpty() && leadership.leader().isPresent() && checks++ % CHECKS_PER_QUESTION == 0;
         }
-        if (ask && leadership.role() != RaftRole.LEADER && !hasReason(Handicap.WITNESS)) {
+        if (ask && leadership.role() != RaftRole.LEADER && !hasReason(LeaderObstacle.WITNESS)) {
             successors.leaderLacksKeysOfThisMember().thenAccept(this::isNeeded);
         }
     }
@@ -134,7 +134,7 @@ public final class Candidacy {
     }
 
     private void decide() {
-        boolean now = against.isEmpty() || !against.contains(Handicap.NO_FILES) && (isLeaderless() || needed);
+        boolean now = against.isEmpty() || !against.contains(LeaderObstacle.NO_FILES) && (isLeaderless() || needed);
         if (now != stands) {
             stands = now;
             member.standForElection(now);

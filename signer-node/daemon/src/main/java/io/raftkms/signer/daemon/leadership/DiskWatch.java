@@ -170,8 +170,8 @@ public final class DiskWatch {
         if (now.level() != before) {
             tellOfSpace(now);
         }
-        candidacy.setReason(Handicap.DISK_SPACE, now.level() == Level.FLOOR);
-        candidacy.setReason(Handicap.NO_FILES, !now.space().roomForFiles());
+        candidacy.setReason(LeaderObstacle.DISK_SPACE, now.level() == Level.FLOOR);
+        candidacy.setReason(LeaderObstacle.NO_FILES, !now.space().roomForFiles());
     }
 
     private void tellOfSpace(Seen now) {
@@ -237,7 +237,7 @@ public final class DiskWatch {
         } else if (changed) {
             LOG.info("fsyncs of the log are fast enough again");
         }
-        candidacy.setReason(Handicap.DISK_SPEED, slow);
+        candidacy.setReason(LeaderObstacle.DISK_SPEED, slow);
     }
 
     private synchronized Problem slowWarning() {

@@ -268,7 +268,7 @@ public final class KeyWatch {
     }
 
     private void updateCandidacy() {
-        candidacy.setReason(Handicap.KEYS, !trouble.isEmpty() && othersHaveMore);
+        candidacy.setReason(LeaderObstacle.KEYS, !trouble.isEmpty() && othersHaveMore);
     }
 
     private void tell(String cause) {

@@ -109,7 +109,7 @@ final class LeadershipPolicy {
     record Facts(
             MemberId self,
             Leadership leadership,
-            Set<Handicap> against,
+            Set<LeaderObstacle> against,
             Map<Cause, Duration> sinceAsked,
             WithoutNode withoutNode,
             Optional<MemberId> awaited,
@@ -226,11 +226,13 @@ final class LeadershipPolicy {
     /** The columns "applies if" and "asks", for the rows that only wait for time to pass. */
     private static boolean isDue(Facts facts, Cause cause) {
         boolean ready = facts.leadership().ready();
-        Set<Handicap> against = facts.against();
+        Set<LeaderObstacle> against = facts.against();
         return switch (cause) {
-            case WITNESS -> ready && against.contains(Handicap.WITNESS) && hasWaited(facts, cause, WITNESS_INTERVAL);
+            case WITNESS ->
+                ready && against.contains(LeaderObstacle.WITNESS) && hasWaited(facts, cause, WITNESS_INTERVAL);
             case UNFIT -> ready && isUnfit(against) && hasWaited(facts, cause, UNFIT_INTERVAL);
-            case NOT_CALLED -> against.contains(Handicap.NOT_CALLED) && hasWaited(facts, cause, NOT_CALLED_INTERVAL);
+            case NOT_CALLED ->
+                against.contains(LeaderObstacle.NOT_CALLED) && hasWaited(facts, cause, NOT_CALLED_INTERVAL);
             case NO_NODE -> ready && isTurnOver(facts.withoutNode());
             case KEYS, REQUESTS -> false;
         };
@@ -287,7 +289,7 @@ final class LeadershipPolicy {
 
     /** The columns "applies if" and "asks" for row 6, after a count or a precommit. */
     private static Decision followRequests(Facts facts, Event event) {
-        if (!facts.leadership().ready() || facts.against().contains(Handicap.WITNESS)) {
+        if (!facts.leadership().ready() || facts.against().contains(LeaderObstacle.WITNESS)) {
             return STAY;
         }
         if (event instanceof Event.Counted counted) {
@@ -322,10 +324,10 @@ final class LeadershipPolicy {
     }
 
     /** With fewer keys, leadership must go to the member that has more, not to any that has as many. */
-    private static boolean isUnfit(Set<Handicap> against) {
-        return !against.contains(Handicap.KEYS)
-                && !against.contains(Handicap.WITNESS)
-                && against.stream().anyMatch(reason -> reason != Handicap.NOT_CALLED);
+    private static boolean isUnfit(Set<LeaderObstacle> against) {
+        return !against.contains(LeaderObstacle.KEYS)
+                && !against.contains(LeaderObstacle.WITNESS)
+                && against.stream().anyMatch(reason -> reason != LeaderObstacle.NOT_CALLED);
     }
 
     private static boolean hasWaited(Facts facts, Cause cause, Duration interval) {

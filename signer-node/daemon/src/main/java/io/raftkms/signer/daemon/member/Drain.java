@@ -4,7 +4,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DrainMark;
 import io.raftkms.signer.daemon.admin.DrainSwitch;
 import io.raftkms.signer.daemon.leadership.Candidacy;
-import io.raftkms.signer.daemon.leadership.Handicap;
+import io.raftkms.signer.daemon.leadership.LeaderObstacle;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +19,7 @@ final class Drain implements DrainSwitch {
     Drain(DrainMark mark, Candidacy candidacy) {
         this.mark = mark;
         this.candidacy = candidacy;
-        candidacy.setReason(Handicap.DRAINED, mark.isSet());
+        candidacy.setReason(LeaderObstacle.DRAINED, mark.isSet());
         if (mark.isSet()) {
             LOG.warn("this member is drained: it does not stand for election until you run `"
                     + Remedy.named("cluster undrain") + "`");
@@ -38,7 +38,7 @@ final class Drain implements DrainSwitch {
         } else {
             mark.clear();
         }
-        candidacy.setReason(Handicap.DRAINED, drained);
+        candidacy.setReason(LeaderObstacle.DRAINED, drained);
         LOG.info("this member is {}", drained ? "drained" : "no longer drained");
     }
 }

@@ -8,7 +8,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.leadership.Candidacy;
 import io.raftkms.signer.daemon.leadership.DiskWatch;
-import io.raftkms.signer.daemon.leadership.Handicap;
+import io.raftkms.signer.daemon.leadership.LeaderObstacle;
 import io.raftkms.signer.daemon.status.Successors;
 
 /**
@@ -30,8 +30,8 @@ record HealthParts(
         Successors successors = new Successors(member, keys::facts);
         Candidacy candidacy =
                 new Candidacy(member, successors, cluster.settings().timeouts().budget(), System::nanoTime);
-        candidacy.setReason(Handicap.CONFIGURED, configuration.neverLeader());
-        candidacy.setReason(Handicap.WITNESS, configuration.isWitness());
+        candidacy.setReason(LeaderObstacle.CONFIGURED, configuration.neverLeader());
+        candidacy.setReason(LeaderObstacle.WITNESS, configuration.isWitness());
 
         DiskWatch disk = new DiskWatch(
                 candidacy,

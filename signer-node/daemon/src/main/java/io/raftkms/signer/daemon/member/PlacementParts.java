@@ -3,8 +3,8 @@ package io.raftkms.signer.daemon.member;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.leadership.Candidacy;
-import io.raftkms.signer.daemon.leadership.Handicap;
 import io.raftkms.signer.daemon.leadership.KeyWatch;
+import io.raftkms.signer.daemon.leadership.LeaderObstacle;
 import io.raftkms.signer.daemon.leadership.LeaderPlacement;
 import io.raftkms.signer.daemon.leadership.LeadershipLoop;
 import io.raftkms.signer.daemon.leadership.NearestMember;
@@ -22,7 +22,7 @@ record PlacementParts(LeaderPlacement placement, KeyWatch keyWatch, NearestMembe
         TransferAttempts transfer = new TransferAttempts(member, System::nanoTime);
         LeaderPlacement placement = new LeaderPlacement(member, links::status, signing.origins(), System::nanoTime);
         PeerPortWatch peerPort =
-                new PeerPortWatch(member, uncalled -> candidacy.setReason(Handicap.NOT_CALLED, uncalled));
+                new PeerPortWatch(member, uncalled -> candidacy.setReason(LeaderObstacle.NOT_CALLED, uncalled));
         LeadershipLoop loop = new LeadershipLoop(
                 member, candidacy, peerPort, placement, health.successors(), transfer, System::nanoTime);
         loop.start(cluster.checks());

@@ -4,7 +4,7 @@ import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.daemon.authority.MemberSuccession;
-import io.raftkms.signer.daemon.leadership.Handicap;
+import io.raftkms.signer.daemon.leadership.LeaderObstacle;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.daemon.status.AnswersView;
@@ -33,7 +33,7 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                 cluster.settings().clusterId(),
                 facts::read,
                 parts.keys()::ids,
-                () -> parts.health().candidacy().hasReason(Handicap.KEYS),
+                () -> parts.health().candidacy().hasReason(LeaderObstacle.KEYS),
                 cluster.leaderless(),
                 cluster.joiner(),
                 startup.configuration().cluster().map(ClusterSettings::members).orElse(List.of()),

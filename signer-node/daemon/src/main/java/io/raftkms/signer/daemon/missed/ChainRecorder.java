@@ -62,7 +62,7 @@ final class ChainRecorder {
     private static final int PAGE_BLOCKS = 200;
 
     /** The node and the other members. Calls may take seconds. */
-    interface Surroundings {
+    interface Sources {
         /** Whether the other members may be asked now. All chains share one limit, and another for reads. */
         boolean mayAsk();
 
@@ -98,7 +98,7 @@ final class ChainRecorder {
     private record Judged(ReadBlock block, List<Miss> misses) {}
 
     private final String chainId;
-    private final Surroundings around;
+    private final Sources sources;
     private final LongSupplier nowMs;
     private final RetryPause retry;
     private final ChainPace pace = new ChainPace();
@@ -134,9 +134,9 @@ final class ChainRecorder {
     private long askedMs;
     private long storedMs;
 
-    ChainRecorder(String chainId, Surroundings around, LongSupplier nowMs) {
+    ChainRecorder(String chainId, Sources sources, LongSupplier nowMs) {
         this.chainId = chainId;
-        this.around = around;
+        this.sources = sources;
         this.nowMs = nowMs;
         this.retry = new RetryPause(() -> TimeUnit.MILLISECONDS.toNanos(nowMs.getAsLong()));
         // The first page is stored at once, so that a later leader knows where the record began.
@@ -159,7 +159,7 @@ final class ChainRecorder {
                 blocks.stream().filter(block -> !isInFuture(block)).toList();
         if (next == 0) {
             // Blocks that are dropped here will be read again, because they follow the end of the record.
-            if (read.isEmpty() || !around.mayAsk()) {
+            if (read.isEmpty() || !sources.mayAsk()) {
                 return;
             }
             resume(read.get(0));
@@ -177,9 +177,9 @@ final class ChainRecorder {
     }
 
     private boolean isInFuture(ReadBlock block) {
-        long aheadMs = block.timeMs() - around.clockMs();
+        long aheadMs = block.timeMs() - sources.clockMs();
         if (aheadMs > CLOCK_MARGIN_MS) {
-            clockBehindMs = Math.max(clockBehindMs, around.signedMs() - around.clockMs());
+            clockBehindMs = Math.max(clockBehindMs, sources.signedMs() - sources.clockMs());
         }
         return aheadMs > CLOCK_MARGIN_MS + clockBehindMs;
     }
@@ -195,7 +195,7 @@ final class ChainRecorder {
     }
 
     private void resume(ReadBlock first) throws InterruptedException {
-        stored = around.latest();
+        stored = sources.latest();
         next = stored.last().map(page -> page.to() + 1).orElse(first.height());
         taken = stored.last().map(RecordEnd::of).orElse(RecordEnd.NONE);
         // The node may still be catching up after the last stored miss.
@@ -204,13 +204,13 @@ final class ChainRecorder {
                 .map(miss -> new MissJudge.Fault(MissCause.ofWord(miss.cause()), endMs - SETTLE_MS, endMs))
                 .filter(last -> last.isOfSigner() || last.cause() == MissCause.NODE)
                 .findFirst();
-        if (!first.mark().hasVote() || around.mayRead()) {
+        if (!first.mark().hasVote() || sources.mayRead()) {
             recallLastVotes();
         }
     }
 
     private void offer(ReadBlock block) {
-        if (block.height() < next - MOST_BEHIND && block.height() < around.markHeight() - MOST_BEHIND) {
+        if (block.height() < next - MOST_BEHIND && block.height() < sources.markHeight() - MOST_BEHIND) {
             return;
         }
         if (block.height() < next && taken.isOlderThan(block)) {
@@ -244,7 +244,7 @@ final class ChainRecorder {
             return false;
         }
         try {
-            long first = taken.firstReplaced(next, around);
+            long first = taken.firstReplaced(next, sources);
             if (first < next) {
                 goBackTo(first);
             }
@@ -265,7 +265,7 @@ final class ChainRecorder {
                 .toList();
         try {
             for (long height : heights.subList(Math.max(0, heights.size() - VOTES_AFTER), heights.size())) {
-                earlier.addLast(around.read(height));
+                earlier.addLast(sources.read(height));
             }
         } catch (IOException pruned) {
             // The votes after the outage will show the timing.
@@ -280,11 +280,11 @@ final class ChainRecorder {
                 if (pending.size() >= PAGE_BLOCKS
                         || nowMs.getAsLong() > deadline
                         || !retry.isOver()
-                        || !around.mayRead()) {
+                        || !sources.mayRead()) {
                     return;
                 }
                 try {
-                    block = around.read(next);
+                    block = sources.read(next);
                 } catch (IOException unreadable) {
                     skipIfHopeless();
                     return;
@@ -323,7 +323,7 @@ final class ChainRecorder {
         if (retry.failures() >= READ_ATTEMPTS) {
             next = ahead.firstKey();
         } else {
-            around.earliestAbove(next)
+            sources.earliestAbove(next)
                     .ifPresent(earliest -> next = Math.min(earliest + ChainRpc.PRUNING_MARGIN, ahead.firstKey()));
         }
     }
@@ -346,13 +346,13 @@ final class ChainRecorder {
                 .toList();
         long votesLeft = known.stream().filter(block -> block.mark().hasVote()).count();
         boolean due = (votesLeft >= VOTES_AFTER && pace.isExact()) || nowMs.getAsLong() - askedMs >= ASK_MS;
-        if (!all && !(due && around.mayAsk())) {
+        if (!all && !(due && sources.mayAsk())) {
             return;
         }
         long from =
                 Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height();
         long sinceMs = rolledBackMs.isPresent() ? rolledBackMs.getAsLong() + readOffsetMs : Long.MIN_VALUE;
-        MissEvidence evidence = new MissEvidence(around.observe(from), sinceMs);
+        MissEvidence evidence = new MissEvidence(sources.observe(from), sinceMs);
         askedMs = nowMs.getAsLong();
         pace.learn(List.copyOf(earlier), known, evidence.requests());
         MissJudge judge = new MissJudge(
@@ -365,7 +365,7 @@ final class ChainRecorder {
         Stream.concat(earlier.stream(), known.stream()).forEach(block -> byHeight.put(block.height(), block));
         provisional = new ArrayList<>();
         for (ReadBlock block : blocks) {
-            List<Miss> misses = judge.judge(block, byHeight, around.isInTakeover(block));
+            List<Miss> misses = judge.judge(block, byHeight, sources.isInTakeover(block));
             boolean certain = all
                     || !MissJudge.mayHaveMiss(block)
                     || (votesLeft >= VOTES_AFTER && pace.isExact())
@@ -402,7 +402,7 @@ final class ChainRecorder {
         List<BlockPage> pages = pages(settled);
         settled.clear();
         storedMs = nowMs.getAsLong();
-        pages.forEach(around::store);
+        pages.forEach(sources::store);
         stored = stored.plus(pages).within(new HeightRange(next - BlockStrip.LENGTH, next));
     }
 

@@ -202,8 +202,8 @@ public final class MissedBlocks {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
     }
 
-    /** The surroundings of one chain's recorder, during one term. */
-    private final class Cluster implements ChainRecorder.Surroundings {
+    /** The sources of one chain's recorder, during one term. */
+    private final class Cluster implements ChainRecorder.Sources {
         private final String chainId;
         private final long ledTerm;
 

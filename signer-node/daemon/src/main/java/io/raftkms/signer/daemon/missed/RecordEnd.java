@@ -47,7 +47,7 @@ record RecordEnd(long height, long timeMs, long intervalMs) {
      *
      * @param newer the height of such a block
      */
-    long firstReplaced(long newer, ChainRecorder.Surroundings chain) throws IOException, InterruptedException {
+    long firstReplaced(long newer, ChainRecorder.Sources chain) throws IOException, InterruptedException {
         long low = Math.max(1, newer - ChainRecorder.MOST_BEHIND);
         long high = newer;
         for (long probe = high - 1; low < high; probe = (low + high) / 2) {
@@ -61,7 +61,7 @@ record RecordEnd(long height, long timeMs, long intervalMs) {
     }
 
     /** A pruned block keeps its record. */
-    private boolean isReplaced(long probe, ChainRecorder.Surroundings chain) throws IOException, InterruptedException {
+    private boolean isReplaced(long probe, ChainRecorder.Sources chain) throws IOException, InterruptedException {
         try {
             return isOlderThan(chain.read(probe));
         } catch (IOException unreadable) {

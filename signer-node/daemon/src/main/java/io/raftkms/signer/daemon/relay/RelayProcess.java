@@ -273,16 +273,16 @@ public final class RelayProcess implements AutoCloseable {
             members.linked(networks);
         }));
         members.start(
-                (JournalCursor cursor) -> new FromRelay(
+                (JournalCursor cursor) -> FromRelay.current(
                                 version,
                                 LinkFacts.of(handedOver.orElseGet(links::status), clock.instant()),
                                 warnings(members.warningsForMembers()),
                                 admin.instance(),
                                 process)
-                        .with(
+                        .withWaiting(waiting)
+                        .withMeasurements(
                                 AuthorityFacts.of(tls.issuer(), tls.authorities()),
                                 members.unreachableForMembers(),
-                                waiting,
                                 journal.page(cursor.from(), cursor.most(), Set.of())),
                 watch::keysChanged,
                 chainsAtStart,

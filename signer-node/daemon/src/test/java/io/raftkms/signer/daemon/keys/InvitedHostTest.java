@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -37,8 +37,8 @@ class InvitedHostTest {
 
     private final SecureRandom random = new SecureRandom();
     private final SecretSeed key = SecretSeed.random(random);
-    private final GivenKeys keys = new GivenKeys(List.of(KeyGift.whole(key)));
-    private final List<KeyGift> stored = new ArrayList<>();
+    private final GivenKeys keys = new GivenKeys(List.of(KeyPayload.whole(key)));
+    private final List<KeyPayload> stored = new ArrayList<>();
     private InvitedHost sender;
     private InvitedHost invited;
     private InvitedHost copy;
@@ -72,7 +72,7 @@ class InvitedHostTest {
         assertThat(entrance(D, copy).takeSealed(A, sealed).join().refusals()).hasSize(1);
         assertThat(stored).isEmpty();
         assertThat(entrance(D, invited).takeSealed(A, sealed).join().refusals()).isEmpty();
-        assertThat(stored).singleElement().extracting(KeyGift::secret).isEqualTo(key.copy());
+        assertThat(stored).singleElement().extracting(KeyPayload::secret).isEqualTo(key.copy());
     }
 
     @Test

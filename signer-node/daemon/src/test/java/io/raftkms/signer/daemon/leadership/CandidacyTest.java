@@ -51,10 +51,10 @@ class CandidacyTest {
     /** For example, it alone has the newest entries, so that it votes for nobody. */
     @ParameterizedTest
     @EnumSource(
-            value = Handicap.class,
+            value = LeaderObstacle.class,
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NO_FILES", "WITNESS"})
-    void memberThatShouldNotLeadStandsWhenNobodyElseWasElected(Handicap reason) {
+    void memberThatShouldNotLeadStandsWhenNobodyElseWasElected(LeaderObstacle reason) {
         candidacy.setReason(reason, true);
         member.heardLeader(LEADERLESS.multipliedBy(2).minusMillis(1));
         second();
@@ -72,7 +72,7 @@ class CandidacyTest {
     @Test
     void witnessStandsSoonerWhenNobodyElseWasElected() {
         hasKey = false;
-        candidacy.setReason(Handicap.WITNESS, true);
+        candidacy.setReason(LeaderObstacle.WITNESS, true);
         member.heardLeader(LEADERLESS.dividedBy(2).minusMillis(1));
         second();
         assertThat(member.candidacies).containsExactly(false);
@@ -85,7 +85,7 @@ class CandidacyTest {
     @Test
     void witnessThatLeadsHandsOverEvenToADrainedMemberWithTheKey() {
         hasKey = false;
-        candidacy.setReason(Handicap.WITNESS, true);
+        candidacy.setReason(LeaderObstacle.WITNESS, true);
         answer(FakeMember.B, false, false);
         answer(FakeMember.C, true, true);
         member.lead(2);
@@ -101,7 +101,7 @@ class CandidacyTest {
         answer(FakeMember.WITNESS, true, false);
         answer(FakeMember.B, false, false);
         answer(FakeMember.C, false, false);
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         member.lead(2);
 
         second();
@@ -113,8 +113,8 @@ class CandidacyTest {
 
     @Test
     void memberThatCouldNotRecordItsVoteNeverStands() {
-        candidacy.setReason(Handicap.NO_FILES, true);
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.NO_FILES, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         member.heardLeader(Duration.ofHours(1));
         second();
 
@@ -127,7 +127,7 @@ class CandidacyTest {
         Successors ofFresh = new Successors(fresh, List::of);
         Candidacy young = new Candidacy(fresh, ofFresh, Timeouts.LAN.budget(), nanos::get);
         LeadershipParts.loop(fresh, young, ofFresh, nanos::get).start(scheduler);
-        young.setReason(Handicap.CONFIGURED, true);
+        young.setReason(LeaderObstacle.CONFIGURED, true);
         fresh.heardLeader(Duration.ofHours(1));
         second();
         assertThat(fresh.candidacies).containsExactly(false);
@@ -145,7 +145,7 @@ class CandidacyTest {
 
     @Test
     void drainedMemberStandsWhileItAloneCanSign() {
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         second();
         assertThat(member.candidacies).containsExactly(false);
 
@@ -166,7 +166,7 @@ class CandidacyTest {
         hasKey = false;
         answer(FakeMember.B, false, false);
         answer(FakeMember.C, false, false);
-        candidacy.setReason(Handicap.CONFIGURED, true);
+        candidacy.setReason(LeaderObstacle.CONFIGURED, true);
         second();
 
         assertThat(member.candidacies).containsExactly(false);
@@ -174,7 +174,7 @@ class CandidacyTest {
 
     @Test
     void leaderAgainstWhichSomethingSpeaksHandsOverOnceAnotherIsUpToDate() {
-        candidacy.setReason(Handicap.CONFIGURED, true);
+        candidacy.setReason(LeaderObstacle.CONFIGURED, true);
         member.lead(2);
         for (int i = 0; i < 200; i++) {
             member.commit(new Command.Noop());
@@ -184,7 +184,7 @@ class CandidacyTest {
         second();
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite().orElseThrow())
-                .contains(Handicap.CONFIGURED.text)
+                .contains(LeaderObstacle.CONFIGURED.text)
                 .as("names the successor")
                 .containsPattern("\\bb\\b");
 
@@ -201,8 +201,8 @@ class CandidacyTest {
 
     @Test
     void leaderWithFewerKeysIsLeftToTheWatchOverKeys() {
-        candidacy.setReason(Handicap.KEYS, true);
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.KEYS, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         member.lead(2);
         second();
         second();
@@ -212,7 +212,7 @@ class CandidacyTest {
 
     @Test
     void leaderThatAloneCanSignGoesOnAndSaysWhy() {
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         member.lead(2);
         answer(FakeMember.B, false, false);
         answer(FakeMember.C, true, true);
@@ -222,7 +222,7 @@ class CandidacyTest {
 
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite().orElseThrow())
-                .contains(Handicap.DRAINED.text, "fewer keys")
+                .contains(LeaderObstacle.DRAINED.text, "fewer keys")
                 .as("names no successor")
                 .doesNotContainPattern("\\b[bc]\\b");
     }
@@ -237,7 +237,7 @@ class CandidacyTest {
         }
         assertThat(member.statusCalls).isEmpty();
 
-        candidacy.setReason(Handicap.DISK_SPEED, true);
+        candidacy.setReason(LeaderObstacle.DISK_SPEED, true);
         second();
         second();
 
@@ -248,7 +248,7 @@ class CandidacyTest {
 
     @Test
     void answerFromAnEarlierLeadershipDoesNotCountAsTheFirstOfTwo() {
-        candidacy.setReason(Handicap.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
         member.lead(2);
         second();
         member.follow(FakeMember.B, 3);
@@ -264,8 +264,8 @@ class CandidacyTest {
 
     @Test
     void rowsThatAreDueTogetherAskInTheSameTick() {
-        candidacy.setReason(Handicap.DRAINED, true);
-        candidacy.setReason(Handicap.NOT_CALLED, true);
+        candidacy.setReason(LeaderObstacle.DRAINED, true);
+        candidacy.setReason(LeaderObstacle.NOT_CALLED, true);
         member.lead(2);
 
         scheduler.tick();

@@ -150,11 +150,11 @@ class DiskWatchTest {
     void standsOnlyWhenNothingSpeaksAgainstIt() {
         watch();
         see(FULL);
-        candidacy.setReason(Handicap.KEYS, true);
+        candidacy.setReason(LeaderObstacle.KEYS, true);
 
         see(PLENTY);
         assertThat(member.candidacies).as("its keys do not sign").containsExactly(false);
-        candidacy.setReason(Handicap.KEYS, false);
+        candidacy.setReason(LeaderObstacle.KEYS, false);
 
         assertThat(member.candidacies).containsExactly(false, true);
     }
@@ -202,7 +202,7 @@ class DiskWatchTest {
         fsyncs(watch, Duration.ofMillis(1), 1);
         fsyncs(watch, DiskWatch.SLOW, 1);
 
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isFalse();
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED)).isFalse();
         assertThat(watch.facts()).isEqualTo(watch.space());
     }
 
@@ -211,7 +211,7 @@ class DiskWatchTest {
         DiskWatch watch = watch();
         fsyncs(watch, Duration.ofMillis(1600), 2);
 
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isTrue();
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED)).isTrue();
         assertThat(watch.facts().state()).isEqualTo(MemberFacts.Disk.FLOOR);
         assertThat(watch.facts().warning())
                 .startsWith("RK-2904 the disk of the data directory is too slow: fsync of a log entry took 1600 ms; ");
@@ -223,11 +223,11 @@ class DiskWatchTest {
         DiskWatch watch = watch();
         underWay = DiskWatch.STUCK.minusMillis(1);
         scheduler.tick();
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isFalse();
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED)).isFalse();
         underWay = DiskWatch.STUCK;
         scheduler.tick();
 
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isTrue();
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED)).isTrue();
     }
 
     @Test
@@ -236,13 +236,13 @@ class DiskWatchTest {
         fsyncs(watch, DiskWatch.SLOW, 2);
 
         fsyncs(watch, Duration.ofMillis(1), DiskWatch.FAST_AGAIN);
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED))
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED))
                 .as("it was slow a moment ago")
                 .isTrue();
         nanos.addAndGet(DiskWatch.PROBATION.toNanos());
         scheduler.tick();
 
-        assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isFalse();
+        assertThat(candidacy.hasReason(LeaderObstacle.DISK_SPEED)).isFalse();
         assertThat(watch.facts()).isEqualTo(watch.space());
     }
 

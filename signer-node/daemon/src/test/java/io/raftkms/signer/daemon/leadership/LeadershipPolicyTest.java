@@ -32,7 +32,7 @@ class LeadershipPolicyTest {
     private static final Event PRECOMMIT = new Event.Precommit();
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final Set<Handicap> against = EnumSet.noneOf(Handicap.class);
+    private final Set<LeaderObstacle> against = EnumSet.noneOf(LeaderObstacle.class);
     private final Map<Cause, Duration> sinceAsked = new EnumMap<>(Cause.class);
     private Leadership leadership = new Leadership(RaftRole.LEADER, Optional.of(SELF), 1, true);
     private WithoutNode withoutNode = new WithoutNode(Duration.ZERO, 0);
@@ -48,7 +48,7 @@ class LeadershipPolicyTest {
     @EnumSource(value = RaftRole.class, mode = EnumSource.Mode.EXCLUDE, names = "LEADER")
     void memberThatDoesNotLeadAlwaysStays(RaftRole role) {
         leadership = new Leadership(role, Optional.of(C), 1, false);
-        against.addAll(EnumSet.allOf(Handicap.class));
+        against.addAll(EnumSet.allOf(LeaderObstacle.class));
         withoutNode = new WithoutNode(HOUR, 0);
 
         assertThat(decide(TICK)).isEqualTo(STAY);
@@ -59,21 +59,21 @@ class LeadershipPolicyTest {
 
     @Test
     void row1LeavesTheQuestionToTheWatchOverKeys() {
-        against.addAll(Set.of(Handicap.KEYS, Handicap.DRAINED));
+        against.addAll(Set.of(LeaderObstacle.KEYS, LeaderObstacle.DRAINED));
 
         assertThat(decide(TICK)).isEqualTo(STAY);
     }
 
     @Test
     void row2AsksFourTimesASecondInPlaceOfRow3() {
-        against.addAll(Set.of(Handicap.WITNESS, Handicap.DRAINED));
+        against.addAll(Set.of(LeaderObstacle.WITNESS, LeaderObstacle.DRAINED));
 
         assertAsksEvery(Cause.WITNESS, Duration.ofMillis(250));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"DISK_SPACE", "DISK_SPEED", "NO_FILES", "DRAINED", "CONFIGURED"})
-    void row3AsksEverySecond(Handicap reason) {
+    void row3AsksEverySecond(LeaderObstacle reason) {
         against.add(reason);
 
         assertAsksEvery(Cause.UNFIT, Duration.ofSeconds(1));
@@ -86,7 +86,7 @@ class LeadershipPolicyTest {
 
     @Test
     void row4AsksEveryMinute() {
-        against.add(Handicap.NOT_CALLED);
+        against.add(LeaderObstacle.NOT_CALLED);
 
         assertAsksEvery(Cause.NOT_CALLED, Duration.ofMinutes(1));
     }
@@ -131,7 +131,7 @@ class LeadershipPolicyTest {
 
     @Test
     void row6DoesNotApplyToAWitness() {
-        against.add(Handicap.WITNESS);
+        against.add(LeaderObstacle.WITNESS);
 
         assertThat(decide(allRequestsBy(B))).isEqualTo(STAY);
     }
@@ -151,7 +151,7 @@ class LeadershipPolicyTest {
         "REQUESTS, false, true, false"
     })
     void eachRowMovesOnlyWithTheAnswerThatItNeeds(Cause cause, boolean upToDate, boolean repeated, boolean moves) {
-        against.add(Handicap.DRAINED);
+        against.add(LeaderObstacle.DRAINED);
 
         assertThat(decide(new Event.Found(cause, B, upToDate, repeated)))
                 .isEqualTo(moves ? new Decision.Move(B, cause) : STAY);
@@ -159,7 +159,7 @@ class LeadershipPolicyTest {
 
     @Test
     void rowsAskInTheirOrderAndDoNotWaitForEachOther() {
-        against.addAll(Set.of(Handicap.DISK_SPEED, Handicap.NOT_CALLED));
+        against.addAll(Set.of(LeaderObstacle.DISK_SPEED, LeaderObstacle.NOT_CALLED));
         withoutNode = new WithoutNode(HOUR, 0);
 
         assertThat(decide(TICK)).isEqualTo(askAll(Cause.UNFIT));
@@ -172,15 +172,15 @@ class LeadershipPolicyTest {
     @Test
     void leaderThatIsNotReadyFollowsOnlyRows1And4() {
         leadership = new Leadership(RaftRole.LEADER, Optional.of(SELF), 1, false);
-        against.add(Handicap.DRAINED);
+        against.add(LeaderObstacle.DRAINED);
         withoutNode = new WithoutNode(HOUR, 0);
         awaited = Optional.of(B);
         assertThat(decide(TICK)).isEqualTo(STAY);
         assertThat(decide(PRECOMMIT)).isEqualTo(STAY);
-        against.add(Handicap.WITNESS);
+        against.add(LeaderObstacle.WITNESS);
         assertThat(decide(TICK)).isEqualTo(STAY);
 
-        against.add(Handicap.NOT_CALLED);
+        against.add(LeaderObstacle.NOT_CALLED);
 
         assertThat(decide(TICK)).isEqualTo(askAll(Cause.NOT_CALLED));
         assertThat(decide(new Event.Found(Cause.KEYS, B, false, false))).isEqualTo(new Decision.Move(B, Cause.KEYS));

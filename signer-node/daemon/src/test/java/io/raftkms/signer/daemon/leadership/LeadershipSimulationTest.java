@@ -146,7 +146,7 @@ class LeadershipSimulationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DRAINED", "DISK_SPEED"})
-    void memberThatHasJustStartedTakesOverIfTheWarmOneCannot(Handicap reason) {
+    void memberThatHasJustStartedTakesOverIfTheWarmOneCannot(LeaderObstacle reason) {
         start(false, true);
         sites.get(1).candidacy.setReason(reason, true);
         sites.get(2).startedMillis = millis;
@@ -165,7 +165,7 @@ class LeadershipSimulationTest {
         pass(70_000);
 
         sites.get(1).startedMillis = millis;
-        sites.get(1).candidacy.setReason(Handicap.DRAINED, false);
+        sites.get(1).candidacy.setReason(LeaderObstacle.DRAINED, false);
         pass(FailoverBudget.WARM.toMillis() - 1000);
         assertThat(moves).isEmpty();
 
@@ -187,7 +187,7 @@ class LeadershipSimulationTest {
     @Test
     void successorThatRefusesDoesNotKeepAHungDeviceInTheLead() {
         start(false, true);
-        sites.get(1).candidacy.setReason(Handicap.DISK_SPEED, true);
+        sites.get(1).candidacy.setReason(LeaderObstacle.DISK_SPEED, true);
 
         assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1600);
         assertThat(leader).isSameAs(sites.get(2));
@@ -481,7 +481,7 @@ class LeadershipSimulationTest {
             LeadershipLoop loop = new LeadershipLoop(
                     member,
                     candidacy,
-                    new PeerPortWatch(member, uncalled -> candidacy.setReason(Handicap.NOT_CALLED, uncalled)),
+                    new PeerPortWatch(member, uncalled -> candidacy.setReason(LeaderObstacle.NOT_CALLED, uncalled)),
                     new LeaderPlacement(member, this::links, origins, clock),
                     successors,
                     new TransferAttempts(member, clock),
@@ -494,8 +494,8 @@ class LeadershipSimulationTest {
         void suffer(Cause cause) {
             switch (cause) {
                 case KEYS -> hangs = true;
-                case WITNESS -> candidacy.setReason(Handicap.WITNESS, true);
-                case UNFIT -> candidacy.setReason(Handicap.DRAINED, true);
+                case WITNESS -> candidacy.setReason(LeaderObstacle.WITNESS, true);
+                case UNFIT -> candidacy.setReason(LeaderObstacle.DRAINED, true);
                 case NOT_CALLED -> member.notCalledBy = Set.of(FakeMember.B);
                 case NO_NODE -> reachesNode = false;
                 case REQUESTS -> busiest = Optional.of(this);
@@ -504,15 +504,15 @@ class LeadershipSimulationTest {
 
         void heal() {
             hangs = false;
-            candidacy.setReason(Handicap.WITNESS, false);
-            candidacy.setReason(Handicap.DRAINED, false);
+            candidacy.setReason(LeaderObstacle.WITNESS, false);
+            candidacy.setReason(LeaderObstacle.DRAINED, false);
             member.notCalledBy = Set.of();
             reachesNode = true;
             busiest = Optional.empty();
         }
 
         boolean isWitness() {
-            return candidacy.hasReason(Handicap.WITNESS);
+            return candidacy.hasReason(LeaderObstacle.WITNESS);
         }
 
         private List<LinkStatus> links() {
@@ -574,7 +574,7 @@ class LeadershipSimulationTest {
 
         private byte[] report() {
             MemberPlace place = new MemberPlaceBuilder()
-                    .drained(candidacy.hasReason(Handicap.DRAINED))
+                    .drained(candidacy.hasReason(LeaderObstacle.DRAINED))
                     .neverLeader(isWitness())
                     .build();
             return reports.computeIfAbsent(

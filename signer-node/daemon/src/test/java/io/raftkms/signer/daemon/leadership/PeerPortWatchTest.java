@@ -28,7 +28,7 @@ class PeerPortWatchTest {
         Candidacy candidacy = new Candidacy(member, successors, Timeouts.LAN.budget(), () -> now);
         PeerPortWatch watch = new PeerPortWatch(member, notCalled -> {
             reported.add(notCalled);
-            candidacy.setReason(Handicap.NOT_CALLED, notCalled);
+            candidacy.setReason(LeaderObstacle.NOT_CALLED, notCalled);
         });
         LeadershipParts.loop(member, candidacy, watch, successors, () -> now).start(scheduler);
         member.othersAreBehind(0);

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code promtool} evaluates. {@code .ci/run} installs that program.
  */
 @Timeout(300)
-@Tag("lifecycle")
+@Tag("long")
 class AlertsTest {
     private static final Path RULES = Project.root().resolve("deploy/prometheus/raftkms.rules.yml");
     private static final Duration BEFORE = Duration.ofMinutes(5);

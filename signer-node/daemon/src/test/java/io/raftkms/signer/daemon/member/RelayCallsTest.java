@@ -14,6 +14,7 @@ import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.OlderRelays;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.admin.report.ToRelay;
@@ -122,7 +123,7 @@ class RelayCallsTest {
 
         calls.answer(
                 new RelayCaller(identity, "10.0.0.5"),
-                AdminJson.bytes(new FromRelay("1", Collections.nCopies(200, link), List.of(), "val-1:26679", 1)));
+                AdminJson.bytes(FromRelay.current("1", Collections.nCopies(200, link), List.of(), "val-1:26679", 1)));
 
         assertThat(calls.relays()).singleElement().satisfies(relay -> {
             assertThat(relay.links()).hasSize(200);
@@ -136,11 +137,10 @@ class RelayCallsTest {
     void newProcessOfAnUpdateGetsItsKeysButIsShownOnlyWhenItHasTakenOver() {
         RelayCaller caller = new RelayCaller(
                 new RelayIdentity("node", List.of("chain-1"), NOW.plus(Duration.ofDays(365)), "", false), "10.0.0.5");
-        FromRelay next = new FromRelay("2", List.of(), List.of(), "val-1:26679", 2);
-        calls.answer(caller, AdminJson.bytes(new FromRelay("1", List.of(), List.of(), "val-1:26679", 1)));
+        FromRelay next = FromRelay.current("2", List.of(), List.of(), "val-1:26679", 2);
+        calls.answer(caller, AdminJson.bytes(FromRelay.current("1", List.of(), List.of(), "val-1:26679", 1)));
 
-        assertThat(calls.answer(caller, AdminJson.bytes(next.with(null, null, true, null)))
-                        .keys())
+        assertThat(calls.answer(caller, AdminJson.bytes(next.withWaiting(true))).keys())
                 .hasSize(1);
         assertThat(calls.relays()).extracting(RelayReport::version).containsExactly("1");
 
@@ -156,16 +156,13 @@ class RelayCallsTest {
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false),
                 "10.0.0.5");
 
-        assertThat(calls.answer(
-                                caller,
-                                AdminJson.bytes(new FromRelay(
-                                        "1", List.of(), List.of(), null, null, null, null, null, false, null)))
+        assertThat(calls.answer(caller, AdminJson.bytes(OlderRelays.report("1", List.of(), List.of())))
                         .keys())
                 .extracting(RelayKey::chainId)
                 .containsExactly("chain-2");
         assertThat(calls.relays().get(0).tooOldFor()).containsExactly("chain-1");
 
-        assertThat(calls.answer(caller, AdminJson.bytes(new FromRelay("2", List.of(), List.of(), null, null)))
+        assertThat(calls.answer(caller, AdminJson.bytes(FromRelay.current("2", List.of(), List.of(), null, null)))
                         .keys())
                 .extracting(RelayKey::network)
                 .containsExactly("berachain", "celestia");
@@ -186,7 +183,6 @@ class RelayCallsTest {
         RelayIdentity identity =
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
-                new RelayCaller(identity, address),
-                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null, false, null)));
+                new RelayCaller(identity, address), AdminJson.bytes(OlderRelays.report("1", List.of(), warnings)));
     }
 }

@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
  * recorder. The chain, the node, the relay and the members have clocks that are hours apart. As in CometBFT, the node waits for each
  * signature, and afterwards asks for the votes that it has fallen behind on.
  */
-final class MissWorld implements ChainRecorder.Surroundings {
+final class MissWorld implements ChainRecorder.Sources {
     static final String CHAIN = Requests.CHAIN;
 
     private static final long TICK = 10;

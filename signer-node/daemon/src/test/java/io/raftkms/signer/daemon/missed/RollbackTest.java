@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The record of a chain that has the validator's vote in blocks 1 to 160, and makes a block each second. */
-class RollbackTest implements ChainRecorder.Surroundings {
+class RollbackTest implements ChainRecorder.Sources {
     private static final long TOP = 160;
     private static final long END = 260;
 

@@ -19,7 +19,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RelayState;
-import io.raftkms.signer.admin.report.FromRelay;
+import io.raftkms.signer.admin.report.OlderRelays;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.ToRelay;
@@ -602,11 +602,7 @@ class KnownMembersTest {
                 now::get);
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
-        members.start(
-                from -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false, null),
-                () -> {},
-                List.of(),
-                learnt::add);
+        members.start(from -> OlderRelays.report("1", List.of(), List.of()), () -> {}, List.of(), learnt::add);
         timer.tick();
     }
 

@@ -14,7 +14,7 @@ import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDraft;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -58,9 +58,9 @@ class KeyReceiverTest {
     void aMemberThatWasStartedWithoutKeysOrHasNoVoteStoresNothing() throws Exception {
         Configuration configuration = configuration("");
 
-        List<String> keyless = give(configuration, true, OTHER, KeyGift.whole(key), KeyGift.whole(key));
+        List<String> keyless = give(configuration, true, OTHER, KeyPayload.whole(key), KeyPayload.whole(key));
         member.listens(FakeMember.SELF);
-        List<String> listener = give(configuration, false, OTHER, KeyGift.whole(key));
+        List<String> listener = give(configuration, false, OTHER, KeyPayload.whole(key));
 
         assertThat(keyless).isEqualTo(listener).singleElement().asString().contains("is a witness");
         assertThat(PushedKeys.directory(configuration)).doesNotExist();
@@ -75,17 +75,17 @@ class KeyReceiverTest {
         Files.createDirectories(configuration.dataDirectory());
         KeyInventory.read(configuration, secrets)
                 .saveWithout(ConsensusAddress.of(key.publicKey()).hex());
-        assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.emptyShare(key.publicKey(), 2)))
                 .singleElement()
                 .asString()
                 .contains("has deleted the key");
         chains.put("c", chain(key, null));
-        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.share(split.get(0), split, null)))
                 .singleElement()
                 .asString()
                 .contains("as a whole key");
         chains.put("c", chain(key, 2));
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key)))
                 .singleElement()
                 .asString()
                 .contains("threshold key");
@@ -99,15 +99,15 @@ class KeyReceiverTest {
         List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
         List<KeyShare> another = Shares.split(key.copy(), 2, 3, random);
         chains.put("c", chain(key, null));
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key))).isEmpty();
 
-        assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.emptyShare(key.publicKey(), 2)))
                 .hasSize(1);
-        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.share(split.get(0), split, null)))
                 .isEmpty();
-        assertThat(give(configuration, false, OTHER, KeyGift.share(another.get(0), another, null)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.share(another.get(0), another, null)))
                 .hasSize(1);
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key))).isEmpty();
         assertThat(audit).containsExactly("stored", "refused", "stored", "refused");
 
         KeyDeletion.ofUnusedForm(
@@ -125,26 +125,26 @@ class KeyReceiverTest {
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
         Configuration configuration = configuration("[pushed_keys]\npassphrase_file = \"pass\"\n");
         List<ChainDefinition> defined = new ArrayList<>();
-        List<KeyGift> gifts = new ArrayList<>();
+        List<KeyPayload> gifts = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             SecretSeed one = SecretSeed.random(random);
             boolean split = i % 50 == 0;
             defined.add(chain(one, split ? 2 : null));
             gifts.add(
                     split
-                            ? KeyGift.share(
+                            ? KeyPayload.share(
                                     Shares.split(one.copy(), 2, 3, random).get(0), List.of(), null)
-                            : KeyGift.whole(one));
+                            : KeyPayload.whole(one));
         }
 
         assertThatIllegalArgumentException().isThrownBy(() -> new GivenKeys(gifts));
         for (int from = 0; from < gifts.size(); from += 50) {
-            List<KeyGift> part = gifts.subList(from, from + 50);
-            assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyGift[]::new)))
+            List<KeyPayload> part = gifts.subList(from, from + 50);
+            assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyPayload[]::new)))
                     .isEmpty();
         }
 
-        assertThat(gifts).allSatisfy(gift -> assertThat(gift.secret()).containsOnly(0));
+        assertThat(gifts).allSatisfy(payload -> assertThat(payload.secret()).containsOnly(0));
         KeyStores stores = KeyStores.forCommands(secrets, configuration.dataDirectory());
         Set<ByteString> salts = new HashSet<>();
         for (ChainDefinition chain : defined) {
@@ -169,19 +169,19 @@ class KeyReceiverTest {
     @Test
     void aDamagedFileIsNamedAndKeptAndDoesNotStopOtherKeys() throws Exception {
         Configuration configuration = configuration("");
-        give(configuration, false, OTHER, KeyGift.whole(key));
+        give(configuration, false, OTHER, KeyPayload.whole(key));
         Path file = Path.of(PushedKeys.settingsOf(configuration, secrets, chain(key, null))
                 .orElseThrow()
                 .name());
         Files.writeString(file, "damaged");
 
         List<String> refusals =
-                give(configuration, false, OTHER, KeyGift.whole(key), KeyGift.whole(SecretSeed.random(random)));
+                give(configuration, false, OTHER, KeyPayload.whole(key), KeyPayload.whole(SecretSeed.random(random)));
 
         assertThat(refusals).singleElement().asString().contains(file.toString());
         assertThat(file).hasContent("damaged");
         Files.delete(file);
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key))).isEmpty();
         assertThat(audit).containsExactly("stored", "refused", "stored", "stored");
     }
 
@@ -190,14 +190,14 @@ class KeyReceiverTest {
         Configuration configuration = configuration("");
         List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
         chains.put("c", chain(key, 2));
-        assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.emptyShare(key.publicKey(), 2)))
                 .isEmpty();
 
-        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.share(split.get(0), split, null)))
                 .hasSize(1);
-        assertThat(give(configuration, false, FakeMember.SELF, KeyGift.share(split.get(0), List.of(), null)))
+        assertThat(give(configuration, false, FakeMember.SELF, KeyPayload.share(split.get(0), List.of(), null)))
                 .isEmpty();
-        assertThat(give(configuration, false, FakeMember.SELF, KeyGift.share(split.get(1), List.of(), null)))
+        assertThat(give(configuration, false, FakeMember.SELF, KeyPayload.share(split.get(1), List.of(), null)))
                 .singleElement()
                 .asString()
                 .contains("never overwritten");
@@ -209,15 +209,15 @@ class KeyReceiverTest {
                 configuration("[[chain]]\nid = \"c\"\n[[providers.softsign]]\nchain_ids = [\"c\"]\npath = \"own\"\n");
         Path own = Files.createDirectory(home.resolve("own"));
 
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key)))
                 .singleElement()
                 .asString()
                 .contains("may be encrypted");
         Files.delete(own);
-        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
+        assertThat(give(configuration, false, OTHER, KeyPayload.whole(key))).isEmpty();
     }
 
-    private List<String> give(Configuration configuration, boolean keyless, MemberId from, KeyGift... gifts) {
+    private List<String> give(Configuration configuration, boolean keyless, MemberId from, KeyPayload... gifts) {
         KeyReceiver receiver = new KeyReceiver(
                 member,
                 keyless,

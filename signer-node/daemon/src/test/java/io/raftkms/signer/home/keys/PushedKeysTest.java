@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.Shares;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -47,9 +47,9 @@ class PushedKeysTest {
                         List.of(Shares.split(key.copy(), 2, 3, random).get(0)),
                         false);
 
-        assertThat(giftFor(2).secret()).isNull();
+        assertThat(payloadFor(2).secret()).isNull();
         assertThatExceptionOfType(KeyFaultException.class)
-                .isThrownBy(() -> giftFor(null))
+                .isThrownBy(() -> payloadFor(null))
                 .withMessageContaining("not in any of this member's files");
     }
 
@@ -57,7 +57,7 @@ class PushedKeysTest {
     void aStoredKeyCanBePushedOnButNotReplaced() throws Exception {
         store.writer().store(key);
 
-        assertThat(giftFor(null).secret()).isEqualTo(key.copy());
+        assertThat(payloadFor(null).secret()).isEqualTo(key.copy());
         assertThatExceptionOfType(KeyFaultException.class)
                 .isThrownBy(() -> store.writer().store(key))
                 .withMessageContaining("never overwritten");
@@ -82,10 +82,10 @@ class PushedKeysTest {
         assertThat(store.keyFile(another.publicKey())).exists();
     }
 
-    private KeyGift giftFor(Integer threshold) throws KeyFaultException {
+    private KeyPayload payloadFor(Integer threshold) throws KeyFaultException {
         KeyStores files = KeyStores.forCommands(secrets, configuration.dataDirectory());
         try (OwnSecrets own = new OwnSecrets(store.inventory(), files)) {
-            return own.giftFor(key.publicKey(), threshold);
+            return own.payloadFor(key.publicKey(), threshold);
         }
     }
 }

@@ -15,7 +15,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.admin.api.KeyDeletionReport;
 import io.raftkms.signer.admin.api.KeyEncryptionReport;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -96,7 +96,7 @@ class StoredKeyFilesTest {
                 2,
                 1,
                 old.generation() + 1,
-                KeyGift.share(Shares.split(key.copy(), 2, 3, random).get(0), List.of(), null)
+                KeyPayload.share(Shares.split(key.copy(), 2, 3, random).get(0), List.of(), null)
                         .secret());
         store.writer().store(key.publicKey(), 2, List.of(next, old), false);
         store.writer().store(SecretSeed.random(random).publicKey(), 2, List.of(), false);

@@ -66,7 +66,7 @@ final class Session implements AutoCloseable {
         byte[] answer = created.data();
         if (created.code() != CREATE_SESSION + Message.ANSWER
                 || answer.length != cryptogram + SecureChannel.CRYPTOGRAM) {
-            throw new KeyUnusableException(senseless(connector));
+            throw new KeyUnusableException(foreignResponse(connector));
         }
         SecureChannel channel = new SecureChannel(
                 Byte.toUnsignedInt(answer[0]), key, hostChallenge, Arrays.copyOfRange(answer, challenge, cryptogram));
@@ -108,7 +108,7 @@ final class Session implements AutoCloseable {
         };
     }
 
-    private static String senseless(Connector connector) {
+    private static String foreignResponse(Connector connector) {
         return "the response from " + connector + " did not come from this session's YubiHSM 2";
     }
 
@@ -133,14 +133,15 @@ final class Session implements AutoCloseable {
         Optional<Message> answer =
                 outer.code() == SESSION_MESSAGE + Message.ANSWER ? channel.decrypted(outer) : Optional.empty();
         if (answer.isEmpty()) {
-            throw new KeyUnusableException(senseless(connector) + ": something between this host and the device is"
-                    + " altering messages, or two devices share the connector");
+            throw new KeyUnusableException(
+                    foreignResponse(connector) + ": something between this host and the device is"
+                            + " altering messages, or two devices share the connector");
         }
         if (answer.get().error().isPresent()) {
             throw new RefusedException(answer.get().error().get());
         }
         if (answer.get().code() != code + Message.ANSWER) {
-            throw new KeyUnusableException(senseless(connector));
+            throw new KeyUnusableException(foreignResponse(connector));
         }
         return answer.get().data();
     }

@@ -118,7 +118,7 @@ public final class AuditVerification {
         });
     }
 
-    private void read(AuditFile of, byte[] bytes) {
+    private void read(AuditFile source, byte[] bytes) {
         AuditLine line;
         try {
             line = AuditLine.parse(bytes);
@@ -129,7 +129,7 @@ public final class AuditVerification {
             return;
         }
         if (number == 1) {
-            begin(of, line);
+            begin(source, line);
         }
         follow(line);
         unread = false;
@@ -139,20 +139,21 @@ public final class AuditVerification {
         interpret(line);
     }
 
-    private void begin(AuditFile of, AuditLine line) {
-        if (line.head().seq() != of.firstSeq()) {
-            found("it has number " + line.head().seq() + ", but the file name says " + of.firstSeq());
+    private void begin(AuditFile source, AuditLine line) {
+        if (line.head().seq() != source.firstSeq()) {
+            found("it has number " + line.head().seq() + ", but the file name says " + source.firstSeq());
         }
-        JsonNode told = line.fields().path("torn");
-        boolean tells = line.kind().equals("opened") && told.isObject();
-        boolean fits = tells && torn.removeIf(one -> isOf(told, TornLine.of(one.file(), one.bytes())));
+        JsonNode description = line.fields().path("torn");
+        boolean describesTornLine = line.kind().equals("opened") && description.isObject();
+        boolean matchesFragment =
+                describesTornLine && torn.removeIf(one -> describes(description, TornLine.of(one.file(), one.bytes())));
         boolean reopened = line.kind().equals("opened")
                 && !line.fields().path("why").asText().equals("rotation");
         judgeTorn(new AuditHead(Math.max(0, line.head().seq() - 1), line.prev()), reopened);
         // Before the first line, retention may have removed the file.
-        if (tells && !fits && last != null) {
-            found("it reports a partly written line in " + told.path("file").asText()
-                    + ", but that line is missing or was changed");
+        if (describesTornLine && !matchesFragment && last != null) {
+            found("it reports a partly written line in "
+                    + description.path("file").asText() + ", but that line is missing or was changed");
         }
     }
 
@@ -172,10 +173,10 @@ public final class AuditVerification {
         torn.clear();
     }
 
-    private static boolean isOf(JsonNode told, TornLine found) {
-        return told.path("file").asText().equals(found.file())
-                && told.path("bytes").asInt() == found.bytes()
-                && told.path("sha256").asText().equals(found.sha256());
+    private static boolean describes(JsonNode description, TornLine found) {
+        return description.path("file").asText().equals(found.file())
+                && description.path("bytes").asInt() == found.bytes()
+                && description.path("sha256").asText().equals(found.sha256());
     }
 
     private void follow(AuditLine line) {
@@ -209,11 +210,11 @@ public final class AuditVerification {
         JsonNode fields = line.fields();
         switch (line.kind()) {
             case "opened" -> {
-                String of = fields.path("member").asText();
-                if (!member.isEmpty() && !member.equals(of)) {
-                    found("it belongs to member " + of + ", but the previous lines belong to " + member);
+                String author = fields.path("member").asText();
+                if (!member.isEmpty() && !member.equals(author)) {
+                    found("it belongs to member " + author + ", but the previous lines belong to " + member);
                 }
-                member = of;
+                member = author;
                 if (fields.has("damage")) {
                     gap("the member itself found damage: "
                             + fields.path("damage").asText());

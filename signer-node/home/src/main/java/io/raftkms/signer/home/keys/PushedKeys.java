@@ -14,7 +14,7 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.KeyGift;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
@@ -157,7 +157,7 @@ public final class PushedKeys {
         try {
             String id = secrets.readUnchecked(
                     splitFile(key), FileKind.KEY_SHARE, bytes -> new String(bytes, StandardCharsets.US_ASCII));
-            return id.matches(KeyGift.SPLIT_ID) ? id : null;
+            return id.matches(KeyPayload.SPLIT_ID) ? id : null;
         } catch (KeyFaultException none) {
             return null;
         }

@@ -77,9 +77,7 @@ public final class PlanMessages {
         boolean waits = intent.has(Statement.CHAIN_WAITS);
         if (commands.get(commands.size() - 1) instanceof Command.Raise last
                 && (waits || intent.claim() instanceof Claim.HigherMark)) {
-            Call raise = new Call(
-                    null,
-                    null,
+            Call raise = Call.toRaise(
                     RaiseRequest.of(intent.chainId(), publicKey, last.floor().at(), waits)
                             .onWord(submit.operatorsWord()));
             return commands.size() == 1 ? List.of(raise) : List.of(enrolment(intent, planned, commands.get(0)), raise);
@@ -93,23 +91,20 @@ public final class PlanMessages {
         if (intent.claim() instanceof Claim.FromFiles given) {
             SignerFile file = planned.file().orElseThrow();
             boolean unused = intent.has(Statement.NEVER_USED_ELSEWHERE);
-            return new Call(
-                    null,
-                    new ImportRequest(
-                            id, publicKey, file.content(), false, given.mayRaise(), unused, file.handedOverTo()),
-                    null);
+            return Call.toImport(new ImportRequest(
+                    id, publicKey, file.content(), false, given.mayRaise(), unused, file.handedOverTo()));
         }
         Enrolment enrolment =
                 command instanceof Command.Unseal unseal ? unseal.floor() : ((Command.Enrol) command).enrolment();
         HeightRoundStep at = enrolment.mark();
         if (intent.claim() instanceof Claim.ChainHeight) {
             boolean nodeConfirms = command instanceof Command.Enrol enrol && !enrol.withoutFile();
-            return new Call(null, ImportRequest.withoutFile(id, publicKey, at.nextHeight() - 1, nodeConfirms), null);
+            return Call.toImport(ImportRequest.withoutFile(id, publicKey, at.nextHeight() - 1, nodeConfirms));
         }
         EnrolRequest request = enrolment instanceof Enrolment.NewChain chain
                 ? EnrolRequest.newChain(id, publicKey, chain.initialHeight())
                 : new EnrolRequest(
                         id, publicKey, null, at.height(), at.round(), at.step().toString());
-        return new Call(request, null, null);
+        return Call.toEnrol(request);
     }
 }

@@ -6,10 +6,10 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Confirmation;
 import io.raftkms.signer.admin.api.KeyPushRequest.Delivery;
@@ -333,8 +333,8 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
         try (AdminClient member =
                 new AdminClient(connection.configuration().admin().socket())) {
             // Only the asked member's own share names the split for a repetition, so it is stored first.
-            Predicate<Item> first = item -> item.gift() != null
-                    && item.gift().splitId() != null
+            Predicate<Item> first = item -> item.payload() != null
+                    && item.payload().splitId() != null
                     && item.to().id().equals(plan.report().self());
             for (Item item : plan.items().stream().filter(first).toList()) {
                 send(member, plan, List.of(item));
@@ -356,13 +356,13 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
 
     /** An upper bound of its JSON. */
     private static int size(Item item) {
-        KeyGift gift = item.gift();
-        return gift == null
+        KeyPayload payload = item.payload();
+        return payload == null
                 ? 60
                 : 300
-                        + gift.publicKey().length()
-                        + 2 * gift.secret().length
-                        + 70 * gift.publicShares().size();
+                        + payload.publicKey().length()
+                        + 2 * payload.secret().length
+                        + 70 * payload.publicShares().size();
     }
 
     private static void send(AdminClient member, PushPlan plan, List<Item> part) {
@@ -373,9 +373,12 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
                 deliveries.add(new Delivery(
                         holder.id(),
                         holder.fingerprint(),
-                        items.stream().map(Item::gift).filter(Objects::nonNull).toList(),
                         items.stream()
-                                .filter(item -> item.gift() == null)
+                                .map(Item::payload)
+                                .filter(Objects::nonNull)
+                                .toList(),
+                        items.stream()
+                                .filter(item -> item.payload() == null)
                                 .map(Item::address)
                                 .toList()));
             }

@@ -9,10 +9,10 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHolding;
+import io.raftkms.signer.admin.api.KeyPayload;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,9 +38,9 @@ final class PushPlan implements AutoCloseable {
     /**
      * One key for one member.
      *
-     * @param gift null if the asked member has the key itself, and finds it by its address
+     * @param payload null if the asked member has the key itself, and finds it by its address
      */
-    record Item(Holder to, String address, String what, KeyGift gift, String chain) {}
+    record Item(Holder to, String address, String what, KeyPayload payload, String chain) {}
 
     private final KeyHoldersReport report;
     private final Predicate<Holder> receives;
@@ -123,7 +123,7 @@ final class PushPlan implements AutoCloseable {
         }
         if (key.seed().isPresent() && key.threshold() == null) {
             lacking(address)
-                    .forEach(holder -> give(holder, KeyGift.whole(key.seed().get())));
+                    .forEach(holder -> give(holder, KeyPayload.whole(key.seed().get())));
         } else if (key.seed().isPresent() || key.isExpanded()) {
             split(key, address);
         } else {
@@ -149,7 +149,7 @@ final class PushPlan implements AutoCloseable {
             Optional<KeyHolding> held = holder.holding(address);
             if (holder.equals(report.asked())) {
                 if (held.filter(own -> isShare(own, share)).isEmpty()) {
-                    give(holder, KeyGift.share(share, List.of(), null));
+                    give(holder, KeyPayload.share(share, List.of(), null));
                 }
             } else if (held.filter(other -> other.index() == share.index()).isPresent()) {
                 throw new CommandException(
@@ -191,7 +191,7 @@ final class PushPlan implements AutoCloseable {
             Holder holder = holders.get(i);
             Optional<KeyHolding> held = holder.holding(address);
             if (held.isEmpty()) {
-                give(holder, KeyGift.share(shares.get(i), shares, id));
+                give(holder, KeyPayload.share(shares.get(i), shares, id));
             } else if (!isShare(held.get(), shares.get(i))) {
                 throw new CommandException(
                         MessageCode.KEY_NOT_STORED,
@@ -331,8 +331,8 @@ final class PushPlan implements AutoCloseable {
                                 HexFormat.of().formatHex(share.publicShare().toByteArray())));
     }
 
-    private void give(Holder holder, KeyGift gift) {
-        add(new Item(holder, ConsensusAddress.of(gift.key()).hex(), gift.what(), gift, null));
+    private void give(Holder holder, KeyPayload payload) {
+        add(new Item(holder, ConsensusAddress.of(payload.key()).hex(), payload.what(), payload, null));
     }
 
     /** Several chains can have one key. */
@@ -341,8 +341,8 @@ final class PushPlan implements AutoCloseable {
                 .noneMatch(
                         one -> one.address().equals(item.address()) && one.to().equals(item.to()))) {
             items.add(item);
-        } else if (item.gift() != null) {
-            item.gift().wipe();
+        } else if (item.payload() != null) {
+            item.payload().wipe();
         }
     }
 
@@ -368,6 +368,6 @@ final class PushPlan implements AutoCloseable {
 
     @Override
     public void close() {
-        items.stream().map(Item::gift).filter(Objects::nonNull).forEach(KeyGift::wipe);
+        items.stream().map(Item::payload).filter(Objects::nonNull).forEach(KeyPayload::wipe);
     }
 }

@@ -72,7 +72,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         Map<KeyId, Highest> highest = new TreeMap<>();
         for (RecoverySource source : sources) {
             for (SeenKey seen : source.keys()) {
-                SeenKey key = source.among(sources, seen);
+                SeenKey key = source.withoutOutdatedStop(sources, seen);
                 highest.merge(
                         key.key(), new Highest(key, source.path()), (before, added) -> before.and(key, source.path()));
             }

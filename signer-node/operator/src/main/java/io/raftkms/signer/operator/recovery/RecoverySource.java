@@ -77,7 +77,7 @@ public record RecoverySource(
         long committedIndex) {
 
     /** What this source says about a key, without a seal or pause about which a later source knows better. */
-    SeenKey among(List<RecoverySource> sources, SeenKey key) {
+    SeenKey withoutOutdatedStop(List<RecoverySource> sources, SeenKey key) {
         boolean outdated = sources.stream()
                 .anyMatch(later -> later.committedIndex > lastIndex
                         && later.keys.stream().anyMatch(known -> known.key().equals(key.key())));

@@ -238,7 +238,7 @@ public final class MarkChange {
                 "Check the height in a block explorer, and type it if the chain is halted at that height: ");
     }
 
-    private final class Session implements PlanLoop.Surroundings {
+    private final class Session implements PlanLoop.Dialog {
         private boolean leaderSeen;
         /** A height that the operator has typed before its question. */
         private Optional<String> earlyHeight = Optional.empty();

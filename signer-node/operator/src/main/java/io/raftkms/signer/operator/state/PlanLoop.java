@@ -18,11 +18,11 @@ final class PlanLoop {
     /** Longer than an election. */
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
-    private final Surroundings surroundings;
+    private final Dialog dialog;
     private final Poller poller;
 
     /** The member and the operator. Each method can fail with {@link CommandException}. */
-    interface Surroundings {
+    interface Dialog {
         PlanReport plan(PlanRequest request);
 
         /** Returns what the operator has typed. */
@@ -32,8 +32,8 @@ final class PlanLoop {
         EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before);
     }
 
-    PlanLoop(Surroundings surroundings, Poller poller) {
-        this.surroundings = surroundings;
+    PlanLoop(Dialog dialog, Poller poller) {
+        this.dialog = dialog;
         this.poller = poller;
     }
 
@@ -50,7 +50,7 @@ final class PlanLoop {
         boolean begun = false;
         try {
             for (PlanReport.Call call : answered.plan().calls()) {
-                result = surroundings.submit(call, result);
+                result = dialog.submit(call, result);
                 begun = true;
             }
             return result;
@@ -71,7 +71,7 @@ final class PlanLoop {
                 PlanReport plan = answered(request).plan();
                 EnrolmentReport result = plan.result();
                 for (PlanReport.Call call : plan.calls()) {
-                    result = surroundings.submit(call, result);
+                    result = dialog.submit(call, result);
                 }
                 return result;
             } catch (CommandException again) {
@@ -81,7 +81,10 @@ final class PlanLoop {
         throw first;
     }
 
-    /** One question counts as an obstacle too: it is asked because RPC fails, but a relay may have only just got the chain. */
+    /**
+     * Whether the plan is worth requesting again. That includes the question whether the old signer has stopped: the
+     * planner asks it when RPC fails, and RPC may fail only because a relay has just received the chain.
+     */
     private static boolean mayPass(PlanReport plan) {
         return plan.question() == null
                 ? plan.waits()
@@ -95,7 +98,7 @@ final class PlanLoop {
         PlanRequest request = first;
         Poller.Wait wait = poller.start(PATIENCE);
         while (true) {
-            PlanReport plan = surroundings.plan(request);
+            PlanReport plan = dialog.plan(request);
             if (plan.question() == null && plan.failure() == null) {
                 return new Answered(request, plan);
             }
@@ -105,7 +108,7 @@ final class PlanLoop {
             if (plan.question() == null) {
                 throw plan.failure().toException();
             }
-            request = request.answering(plan.question(), surroundings.ask(plan));
+            request = request.answering(plan.question(), dialog.ask(plan));
         }
     }
 }

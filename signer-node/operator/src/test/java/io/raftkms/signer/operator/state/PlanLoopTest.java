@@ -120,7 +120,7 @@ class PlanLoopTest {
     }
 
     private EnrolmentReport run(PlanRequest first, PlanReport... plans) {
-        PlanLoop.Surroundings script = new PlanLoop.Surroundings() {
+        PlanLoop.Dialog script = new PlanLoop.Dialog() {
             @Override
             public PlanReport plan(PlanRequest request) {
                 stages.add(request.stage());

@@ -42,7 +42,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * here that gets as far as possible without a running member. Each value in the line is replaced by every odd value; so
  * is each option that the line leaves out.
  */
-@Tag("lifecycle")
+@Tag("long")
 class OddInputTest {
     /** HOME is a member's home, CLUSTER the directory with all homes, NEW a path that does not exist yet. */
     private static final List<String> LINES = List.of(

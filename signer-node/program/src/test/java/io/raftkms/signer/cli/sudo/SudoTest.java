@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program as a process of root, on the home of another user. */
-@Tag("lifecycle")
+@Tag("long")
 class SudoTest {
     private static final int OWNER = 60_001;
     private static final int CALLER = 60_002;

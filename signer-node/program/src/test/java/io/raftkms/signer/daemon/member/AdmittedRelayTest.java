@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, a real relay and the real commands. The relay gets its chains from the cluster. */
 @Timeout(180)
-@Tag("lifecycle")
+@Tag("long")
 class AdmittedRelayTest {
     private static final String DEFINED = TestMembers.CHAIN;
 

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code chain take-over}, {@code remove} and {@code rename} with real members, and what recovery and growth keep of them. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class ChainMovesTest {
     private static final String STOPPED = " --yes --old-signer-stopped";
 

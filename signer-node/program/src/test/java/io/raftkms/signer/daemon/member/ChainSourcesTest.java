@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Chains and keys from other signers reach real members. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class ChainSourcesTest {
     @TempDir
     private Path directory;

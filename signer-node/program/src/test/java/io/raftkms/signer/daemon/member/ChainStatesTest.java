@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test brings real members into a state of a chain, reads its line, follows the advice, and sees signatures again. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class ChainStatesTest {
     @TempDir
     private Path directory;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members pass commands on to the leader, over their own connections. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class CommandsAtAnyMemberTest {
     @TempDir

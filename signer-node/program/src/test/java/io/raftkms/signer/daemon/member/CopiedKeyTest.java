@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A key that has signed elsewhere, and of which a copy signs again later. The member reads the chain's commits. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(300)
 class CopiedKeyTest {
     /** Block 500 is from now, because only a recent vote shows that another signer runs. */

@@ -70,7 +70,7 @@ import picocli.CommandLine;
 
 /** Running members sign for the chains that the cluster defines, and no change disturbs the chain of their files. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class DefinedChainsTest {
     private static final String FIRST = TestMembers.CHAIN;
     private static final String SECOND = "second-1";

@@ -38,7 +38,7 @@ import picocli.CommandLine;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("lifecycle")
+@Tag("long")
 class FailoverDrillTest {
     private Path directory;
     private String validator;

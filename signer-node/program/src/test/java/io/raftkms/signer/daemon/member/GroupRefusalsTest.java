@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real members refuse membership changes over the admin socket of the leader, and give the reason. Member c has another
  * key.
  */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupRefusalsTest {

@@ -9,9 +9,9 @@ import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.admin.api.SharesRequest;
@@ -99,7 +99,7 @@ class InvitedReceiversTest {
         Delivery delivery = new Delivery(
                 holders.get(1).id(),
                 holders.get(1).fingerprint(),
-                List.of(KeyGift.whole(SecretSeed.random(random))),
+                List.of(KeyPayload.whole(SecretSeed.random(random))),
                 List.of());
         assertThat(a.call(AdminRoute.PUSH_KEYS, new KeyPushRequest(List.of(delivery)))
                         .problems())

@@ -16,10 +16,10 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.admin.api.ChainDraft;
-import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
+import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.admin.calls.AdminRoute;
@@ -100,16 +100,16 @@ class KeyPushTest {
         assertThat(listing.toString()).contains(b.fingerprint(), "whole key");
         assertThat(scene.works("cluster cert show -c " + scene.file("b")))
                 .contains("fingerprint of this member (SHA-256): " + b.fingerprint());
-        assertThat(push(b.id(), holders(key).asked().fingerprint(), KeyGift.whole(key)))
+        assertThat(push(b.id(), holders(key).asked().fingerprint(), KeyPayload.whole(key)))
                 .singleElement()
                 .asString()
                 .contains("other than the confirmed");
-        assertThat(push("x#0000000000000001", b.fingerprint(), KeyGift.whole(key)))
+        assertThat(push("x#0000000000000001", b.fingerprint(), KeyPayload.whole(key)))
                 .singleElement()
                 .asString()
                 .contains("not a voter with keys");
-        KeyGift another =
-                new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null, null);
+        KeyPayload another =
+                new KeyPayload(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null, null);
         assertThat(push(b.id(), b.fingerprint(), another))
                 .singleElement()
                 .asString()
@@ -211,14 +211,14 @@ class KeyPushTest {
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, null))).hasMessageContaining("as a whole key");
         List<KeyShare> other = Shares.split(key.copy(), 2, 3, random);
         List<Holder> holders = holders(key).holders();
-        assertThat(push(holders.get(1).id(), holders.get(1).fingerprint(), KeyGift.share(other.get(1), other, null)))
+        assertThat(push(holders.get(1).id(), holders.get(1).fingerprint(), KeyPayload.share(other.get(1), other, null)))
                 .singleElement()
                 .asString()
                 .contains("never overwritten");
         assertThat(push(
                         holders.get(2).id(),
                         holders.get(2).fingerprint(),
-                        KeyGift.share(other.get(2), List.of(), null)))
+                        KeyPayload.share(other.get(2), List.of(), null)))
                 .singleElement()
                 .asString()
                 .contains("does not belong to this public key");
@@ -307,8 +307,8 @@ class KeyPushTest {
                 new KeyHoldersRequest(List.of(key.publicKey().hex()), List.of()));
     }
 
-    private List<String> push(String member, String fingerprint, KeyGift gift) {
-        Delivery delivery = new Delivery(member, fingerprint, List.of(gift), List.of());
+    private List<String> push(String member, String fingerprint, KeyPayload payload) {
+        Delivery delivery = new Delivery(member, fingerprint, List.of(payload), List.of());
         return a.call(AdminRoute.PUSH_KEYS, new KeyPushRequest(List.of(delivery)))
                 .problems();
     }

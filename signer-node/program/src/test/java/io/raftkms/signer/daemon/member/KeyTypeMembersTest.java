@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real members with a key that is not Ed25519: from its file through the log and a forwarded request to the node. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class KeyTypeMembersTest {
     private static final double SIGNATURES_PER_SECOND = 100;
     /** Few, since the simulated node verifies BLS12-381 slowly. */

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running member takes over changed files while it serves a validator node. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class MemberReloadTest {
     @TempDir

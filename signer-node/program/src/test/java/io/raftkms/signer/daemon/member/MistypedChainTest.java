@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, one of which has a mistyped chain id after a reload. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class MistypedChainTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

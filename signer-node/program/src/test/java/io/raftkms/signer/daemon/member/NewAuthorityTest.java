@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, a relay with a certificate from the CA, an admitted relay, and the real commands. */
 @Timeout(300)
-@Tag("lifecycle")
+@Tag("long")
 class NewAuthorityTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
 

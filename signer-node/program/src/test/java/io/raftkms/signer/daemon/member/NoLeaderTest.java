@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real member of a cluster of three whose other members do not run. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class NoLeaderTest {
     @TempDir

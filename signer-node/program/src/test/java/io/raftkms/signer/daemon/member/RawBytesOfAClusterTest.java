@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real members sign the compact blocks of a Celestia node, until the key is sealed. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RawBytesOfAClusterTest {
     private static final int BLOCKS = 5;

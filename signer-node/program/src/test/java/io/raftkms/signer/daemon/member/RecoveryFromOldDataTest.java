@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Recoveries from data that lacks the cluster's last changes, with real members and the commands that they advise. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class RecoveryFromOldDataTest {
     private static final String BUNDLE = " --bundle bundle.json --sealed-since none";
 

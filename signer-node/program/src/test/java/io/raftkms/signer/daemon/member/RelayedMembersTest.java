@@ -43,7 +43,7 @@ class RelayedMembersTest {
     @TempDir
     private Path directory;
 
-    @Tag("lifecycle")
+    @Tag("long")
     @Test
     void signsThroughARelayUntilItIsRevokedAlsoOnAMemberThatWasAway() throws Exception {
         try (TestValidators validators = new TestValidators(directory, 1);

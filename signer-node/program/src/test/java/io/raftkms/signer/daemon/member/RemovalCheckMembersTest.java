@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with 2 of 3 shares: a follower passes the question about a removal on to the leader. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(120)
 class RemovalCheckMembersTest {
     @Test

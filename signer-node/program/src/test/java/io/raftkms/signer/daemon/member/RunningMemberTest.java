@@ -31,7 +31,7 @@ class RunningMemberTest {
     @TempDir
     private Path directory;
 
-    @Tag("lifecycle")
+    @Tag("long")
     @Test
     void leaderThatStopsUnderLoadHandsOverAndNoVoteIsLost() throws Exception {
         try (TestValidators validators = new TestValidators(directory, 1);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code key delete} and {@code key encrypt} on real members, with whole keys and shares. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("lifecycle")
+@Tag("long")
 class StoredKeyCommandsTest {
     private static final List<String> ALL = List.of("a", "b", "c");
 

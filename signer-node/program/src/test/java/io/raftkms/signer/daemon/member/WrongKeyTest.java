@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, one of which has another key instead of the enrolled one. */
-@Tag("lifecycle")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class WrongKeyTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -6,7 +6,7 @@ import io.raftkms.protocol.threshold.FrostCommitment;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -59,19 +59,19 @@ final class CommitmentStock {
     }
 
     private final Partners partners;
-    private final Surroundings around;
+    private final Context context;
     private final Map<MemberId, OfPartner> byPartner = new HashMap<>();
     private volatile long keptUntilNanos;
 
-    CommitmentStock(Partners partners, Surroundings around) {
+    CommitmentStock(Partners partners, Context context) {
         this.partners = partners;
-        this.around = around;
-        this.keptUntilNanos = around.nanoTime().getAsLong();
+        this.context = context;
+        this.keptUntilNanos = context.nanoTime().getAsLong();
     }
 
     /** Keeps a stock from now on, because a node has asked for a signature. */
     void expectRequests() {
-        keptUntilNanos = around.nanoTime().getAsLong() + KEPT.toNanos();
+        keptUntilNanos = context.nanoTime().getAsLong() + KEPT.toNanos();
     }
 
     /** Takes a pair for exclusive use. If the stock is empty, this needs a round trip. */
@@ -91,7 +91,7 @@ final class CommitmentStock {
 
     /** Fetches commitments if a signature waits for one, or if half of the stock is used up or old. */
     void refill(MemberId other, KeyShare own) {
-        int full = around.nanoTime().getAsLong() - keptUntilNanos < 0 ? FULL : 0;
+        int full = context.nanoTime().getAsLong() - keptUntilNanos < 0 ? FULL : 0;
         List<CompletableFuture<Pair>> served = new ArrayList<>();
         int count;
         boolean urgent;
@@ -118,23 +118,23 @@ final class CommitmentStock {
     }
 
     private CompletableFuture<List<Stocked>> exchange(MemberId other, KeyShare own, int count, boolean urgent) {
-        long asked = around.nanoTime().getAsLong();
+        long asked = context.nanoTime().getAsLong();
         long lapses = partners.lapses(other);
-        return CompletableFuture.supplyAsync(() -> draw(own, count), around.forCommitments(urgent))
+        return CompletableFuture.supplyAsync(() -> draw(own, count), context.forCommitments(urgent))
                 .thenCompose(drawn -> partners.offer(
                                 other,
                                 drawn.stream()
                                         .map(one -> one.nonces().commitment().bytes())
                                         .toList(),
                                 urgent)
-                        .thenApplyAsync(reply -> paired(other, reply, drawn), around.forCommitments(urgent)))
+                        .thenApplyAsync(reply -> paired(other, reply, drawn), context.forCommitments(urgent)))
                 .thenApply(pairs -> pairs.stream()
                         .map(pair -> new Stocked(pair, asked, lapses))
                         .toList());
     }
 
     private List<Drawn> draw(KeyShare own, int count) {
-        return Stream.generate(() -> Drawn.now(own, around.random(), around.clock(), ByteString.EMPTY))
+        return Stream.generate(() -> Drawn.now(own, context.random(), context.clock(), ByteString.EMPTY))
                 .limit(count)
                 .toList();
     }
@@ -198,6 +198,6 @@ final class CommitmentStock {
     }
 
     private boolean isOlder(Stocked one, Duration age) {
-        return around.nanoTime().getAsLong() - one.askedNanos > age.toNanos();
+        return context.nanoTime().getAsLong() - one.askedNanos > age.toNanos();
     }
 }

@@ -13,7 +13,7 @@ import io.raftkms.signer.signing.threshold.Partners.Circle;
 import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
 import io.raftkms.signer.signing.threshold.ShareRule.Early;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
@@ -61,7 +61,7 @@ final class JointSignature {
     private final ProvenHolders holders;
     private final CommitmentStock stock;
     private final ShareRule rule;
-    private final Surroundings around;
+    private final Context context;
     private final ConsensusPublicKey key;
     private final ShareKeyFile own;
     private final ByteString bytes;
@@ -91,7 +91,7 @@ final class JointSignature {
             ProvenHolders holders,
             CommitmentStock stock,
             ShareRule rule,
-            Surroundings around,
+            Context context,
             ShareKeyFile own,
             ByteString bytes) {
         this.ofKey = ofKey;
@@ -99,16 +99,16 @@ final class JointSignature {
         this.holders = holders;
         this.stock = stock;
         this.rule = rule;
-        this.around = around;
+        this.context = context;
         this.key = own.publicKey();
-        this.endNanos = around.nanoTime().getAsLong() + AHEAD_LIFE.toNanos();
+        this.endNanos = context.nanoTime().getAsLong() + AHEAD_LIFE.toNanos();
         this.own = own;
         this.bytes = bytes;
         this.subject = ShareRule.subjectOf(bytes);
     }
 
     private Duration left() {
-        return Duration.ofNanos(endNanos - around.nanoTime().getAsLong());
+        return Duration.ofNanos(endNanos - context.nanoTime().getAsLong());
     }
 
     boolean isOver() {
@@ -121,11 +121,11 @@ final class JointSignature {
 
     /** The caller may be the thread that applies the log, which must not wait for any of this. */
     CompletableFuture<ByteString> finish(Duration deadline, Predicate<ByteString> verifies) {
-        endNanos = around.nanoTime().getAsLong() + deadline.toNanos();
+        endNanos = context.nanoTime().getAsLong() + deadline.toNanos();
         CompletableFuture<?> unused = result.orTimeout(left().toNanos(), TimeUnit.NANOSECONDS);
         run(() -> {
             if (own.shares().isEmpty()) {
-                throw new ShareRefusal(ShareStatus.noShare(around.member().self(), own));
+                throw new ShareRefusal(ShareStatus.noShare(context.member().self(), own));
             }
             asked.complete(verifies);
             goOn();
@@ -135,7 +135,7 @@ final class JointSignature {
 
     private void run(Runnable step) {
         try {
-            around.signing().execute(() -> runHere(step));
+            context.signing().execute(() -> runHere(step));
         } catch (RejectedExecutionException closing) {
             result.completeExceptionally(new KeyUnusableException("the key is closed"));
         }
@@ -162,7 +162,7 @@ final class JointSignature {
     }
 
     private Runnable choose(List<Circle> circles) {
-        long applied = around.applied().get();
+        long applied = context.applied().get();
         boolean early = !asked.isDone() || rule.isGuessed(key, subject);
         for (Circle circle : early && triedEarly ? List.<Circle>of() : circles) {
             int needed = circle.own().threshold() - 1;
@@ -200,7 +200,7 @@ final class JointSignature {
         // Voters without a key share could elect a leader that lacks the entry. That leader might then need a partner
         // that is already bound to the entry.
         boolean allVotersHold =
-                circle.others().size() + 1 >= around.member().group().voters().size();
+                circle.others().size() + 1 >= context.member().group().voters().size();
         return (allVotersHold || holders.isLow(circle))
                 && circle.others().get(other).getProofsCount() > 0
                 && partners.trouble(other).isEmpty();
@@ -211,7 +211,7 @@ final class JointSignature {
      * vote, and then every partner will sign it.
      */
     private void goOnAfter(long applied) {
-        CompletableFuture<Void> unused = around.applied()
+        CompletableFuture<Void> unused = context.applied()
                 .reached(applied + 1, left().minus(PATIENCE))
                 .whenComplete((reached, late) -> run(() -> {
                     // Fails just before the deadline, because a missed deadline would count against the key.
@@ -230,7 +230,7 @@ final class JointSignature {
                 .map(id -> new Ranked(
                         id,
                         failures.containsKey(id) || !partners.trouble(id).isEmpty(),
-                        !around.member().followerHas(id, appliedIndex),
+                        !context.member().followerHas(id, appliedIndex),
                         partners.roundTripNanos(id)))
                 .sorted(Comparator.comparing(Ranked::avoided)
                         .thenComparing(Ranked::lacksEntry)
@@ -256,7 +256,7 @@ final class JointSignature {
     private void limit(Try attempt, List<MemberId> chosen) {
         long farthest =
                 chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
-        Future<?> timer = around.signing()
+        Future<?> timer = context.signing()
                 .schedule(() -> run(attempt::overdue), PATIENCE.toNanos() + 2 * farthest, TimeUnit.NANOSECONDS);
         CompletableFuture<?> unused = result.whenComplete((signature, failure) -> timer.cancel(false));
     }
@@ -329,7 +329,7 @@ final class JointSignature {
             nonces = ownNonces();
             List<FrostCommitment> signers = new ArrayList<>(List.of(nonces.commitment()));
             pairs.values().forEach(pair -> signers.add(pair.theirs()));
-            long appliedIndex = around.applied().get();
+            long appliedIndex = context.applied().get();
             Sign.Builder sign = Sign.newBuilder()
                     .setSubject(subject)
                     .setEarly(early)
@@ -339,7 +339,7 @@ final class JointSignature {
             signers.forEach(one -> sign.putCommitments(one.index(), one.bytes()));
             for (MemberId partner : chosen) {
                 if (!early) {
-                    sign.setCommitTerm(around.member()
+                    sign.setCommitTerm(context.member()
                             .announceCommit(partner, appliedIndex)
                             .orElse(0));
                 }
@@ -367,7 +367,7 @@ final class JointSignature {
                         key,
                         subject,
                         Optional.of(new Early(
-                                around.member().self(), around.member().ledger(), low)));
+                                context.member().self(), context.member().ledger(), low)));
             } catch (ShareRefusal refusal) {
                 throw new ShareRefusal("this member refuses to provide its signature share: " + refusal.getMessage());
             }
@@ -379,11 +379,11 @@ final class JointSignature {
          */
         private FrostNonces ownNonces() {
             Drawn drawn = pairs.get(chosen.get(0)).own();
-            return drawn.isFresh(around.clock())
+            return drawn.isFresh(context.clock())
                             && drawn.nonces().commitment().index()
                                     == circle.own().index()
                     ? drawn.nonces()
-                    : Drawn.now(circle.own(), around.random(), around.clock(), ByteString.EMPTY)
+                    : Drawn.now(circle.own(), context.random(), context.clock(), ByteString.EMPTY)
                             .nonces();
         }
 
@@ -430,7 +430,7 @@ final class JointSignature {
                 result.complete(signature.orElseThrow());
             }
             Future<?> unused =
-                    around.signing().schedule(() -> ofKey.prepare(own), REFILL_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+                    context.signing().schedule(() -> ofKey.prepare(own), REFILL_DELAY.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         private Optional<ByteString> aggregate(FrostSession joint, List<ByteString> all) {

@@ -8,7 +8,7 @@ import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,20 +48,19 @@ final class JointSigning {
     private final ConsensusPublicKey key;
     private final Partners partners;
     private final ShareRule rule;
-    private final Surroundings around;
+    private final Context context;
     private final CommitmentStock stock;
     private final ProvenHolders holders;
     private final Signatures signatures = new Signatures();
     private final AtomicBoolean guessing = new AtomicBoolean(true);
 
-    JointSigning(
-            ConsensusPublicKey key, Partners partners, ProvenHolders holders, ShareRule rule, Surroundings around) {
+    JointSigning(ConsensusPublicKey key, Partners partners, ProvenHolders holders, ShareRule rule, Context context) {
         this.holders = holders;
         this.key = key;
-        this.stock = new CommitmentStock(partners, around);
+        this.stock = new CommitmentStock(partners, context);
         this.partners = partners;
         this.rule = rule;
-        this.around = around;
+        this.context = context;
     }
 
     /** See {@link ConsensusKey#sign}. */
@@ -74,7 +73,7 @@ final class JointSigning {
     }
 
     private JointSignature begin(ShareKeyFile own, ByteString bytes) {
-        return new JointSignature(this, partners, holders, stock, rule, around, own, bytes);
+        return new JointSignature(this, partners, holders, stock, rule, context, own, bytes);
     }
 
     /** Requests signature shares from partners while the log entry for the bytes is still being replicated to them. */
@@ -119,7 +118,7 @@ final class JointSigning {
     /** Returns why this member cannot sign, according to the latest replies. Empty if it has enough partners. */
     Optional<String> whyUnable(ShareKeyFile own) {
         if (own.shares().isEmpty()) {
-            return Optional.of(ShareStatus.noShare(around.member().self(), own));
+            return Optional.of(ShareStatus.noShare(context.member().self(), own));
         }
         boolean able = partners.circles(own.shares()).stream()
                 .anyMatch(circle ->

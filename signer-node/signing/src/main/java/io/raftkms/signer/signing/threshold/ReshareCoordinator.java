@@ -15,7 +15,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
@@ -62,7 +62,7 @@ final class ReshareCoordinator {
     private final Resharing resharing;
     private final Partners partners;
     private final Rosters rosters;
-    private final Surroundings around;
+    private final Context context;
     private final Executor waiting;
     private final MemberId self;
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -76,13 +76,13 @@ final class ReshareCoordinator {
     private Duration retry = Duration.ZERO;
 
     /** @param waiting the executor whose threads block while waiting for the other members */
-    ReshareCoordinator(Resharing resharing, Partners partners, Rosters rosters, Surroundings around, Executor waiting) {
+    ReshareCoordinator(Resharing resharing, Partners partners, Rosters rosters, Context context, Executor waiting) {
         this.resharing = resharing;
         this.partners = partners;
         this.rosters = rosters;
-        this.around = around;
+        this.context = context;
         this.waiting = waiting;
-        this.self = around.member().self();
+        this.self = context.member().self();
     }
 
     /** Gives every holder a new share, and fails unless all old shares are deleted. */
@@ -148,7 +148,7 @@ final class ReshareCoordinator {
     CompletableFuture<Reshared> reshare(ShareKeyFile file, int threshold, List<String> names) {
         return command(file, survey -> {
             Set<MemberId> holders = names.stream().map(this::named).collect(Collectors.toSet());
-            around.member()
+            context.member()
                     .leadership()
                     .leader()
                     .filter(leader -> !holders.contains(leader))
@@ -169,11 +169,11 @@ final class ReshareCoordinator {
     }
 
     private MemberId named(String name) {
-        return around.member()
+        return context.member()
                 .group()
                 .named(name)
                 .map(MemberSettings.Member::id)
-                .filter(around.member().group()::isVoterWithKeys)
+                .filter(context.member().group()::isVoterWithKeys)
                 .orElseThrow(() -> new ShareRefusal("there is no member named " + name
                         + " that can hold a key share; add the member first. Witnesses and listeners cannot hold key"
                         + " shares"));
@@ -284,7 +284,7 @@ final class ReshareCoordinator {
 
     private Plan.Builder plan(ShareSurvey survey, Terms terms) {
         byte[] id = new byte[16];
-        around.random().nextBytes(id);
+        context.random().nextBytes(id);
         Plan.Builder plan =
                 Plan.newBuilder().setId(ByteString.copyFrom(id)).setTerms(terms).setGeneration(nextGeneration(survey));
         Set<Integer> taken = new HashSet<>(Plans.holderIndices(terms));
@@ -302,7 +302,7 @@ final class ReshareCoordinator {
                 + survey.others().stream()
                         .flatMap(other -> survey.answer(other).stream())
                         .flatMap(one -> one.getPublicSharesMap().keySet().stream())
-                        .filter(generation -> generation < Plans.highestGeneration(around.clock()))
+                        .filter(generation -> generation < Plans.highestGeneration(context.clock()))
                         .reduce(newest, Math::max);
     }
 
@@ -328,7 +328,7 @@ final class ReshareCoordinator {
     private Reshared result(Plan plan, int missing, long generation, List<MemberId> dealers, boolean settled) {
         Map<String, Integer> holders = new TreeMap<>();
         receivers(plan.getTerms()).forEach(holder -> holders.put(holder.name(), Plans.index(plan, holder)));
-        List<String> newcomers = around.member().group().members().stream()
+        List<String> newcomers = context.member().group().members().stream()
                 .filter(one -> plan.getTerms().containsNewcomers(one.id().toString()))
                 .map(one -> one.id() + " at " + one.host() + ":" + one.peerPort())
                 .sorted()
@@ -374,7 +374,7 @@ final class ReshareCoordinator {
 
     private boolean needsRefresh(ShareKeyFile file) {
         return file.shares().size() > 1
-                || !rosters.formerHolders(file.shares(), around.member()).isEmpty();
+                || !rosters.formerHolders(file.shares(), context.member()).isEmpty();
     }
 
     private boolean isRefreshDue(ShareKeyFile file, ShareSurvey survey) {
@@ -384,7 +384,7 @@ final class ReshareCoordinator {
             wantedSince = OptionalLong.empty();
             return false;
         }
-        long now = around.nanoTime().getAsLong();
+        long now = context.nanoTime().getAsLong();
         wantedSince = OptionalLong.of(wantedSince.orElse(now));
         long before = survey.others().stream()
                 .filter(other -> other.name().compareTo(self.name()) < 0)

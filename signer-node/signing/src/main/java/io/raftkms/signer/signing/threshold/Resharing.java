@@ -22,7 +22,7 @@ import io.raftkms.protocol.threshold.ReceivingKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
@@ -104,7 +104,7 @@ final class Resharing {
     private final ShareRule rule;
     private final HostKeys hosts;
     private final ShareAudit audit;
-    private final Surroundings around;
+    private final Context context;
     private final MemberId self;
 
     private volatile ReceivingKey newcomerKey;
@@ -123,7 +123,7 @@ final class Resharing {
             ShareRule rule,
             HostKeys hosts,
             ShareAudit audit,
-            Surroundings around) {
+            Context context) {
         this.key = key;
         this.partners = partners;
         this.proofs = proofs;
@@ -131,9 +131,9 @@ final class Resharing {
         this.rule = rule;
         this.hosts = hosts;
         this.audit = audit;
-        this.around = around;
-        this.self = around.member().self();
-        this.newcomerKey = ReceivingKey.draw(around.random());
+        this.context = context;
+        this.self = context.member().self();
+        this.newcomerKey = ReceivingKey.draw(context.random());
     }
 
     /** The point to which dealers encrypt if this member has no matching share. */
@@ -163,14 +163,14 @@ final class Resharing {
                             rosters.update(file.shares(), partners, proofs);
                             return then.apply(new ShareSurvey(self, own, partners.others(), answers, rosters, proofs));
                         },
-                        around.files());
+                        context.files());
     }
 
     private void expire() {
-        long now = around.nanoTime().getAsLong();
+        long now = context.nanoTime().getAsLong();
         attempt = attempt.filter(one -> now - one.untilNanos < 0);
         consent = consent.filter(one -> now - one.untilNanos < 0
-                && receivers(one.terms).stream().allMatch(around.member().group()::isVoterWithKeys));
+                && receivers(one.terms).stream().allMatch(context.member().group()::isVoterWithKeys));
     }
 
     /**
@@ -186,11 +186,11 @@ final class Resharing {
                 .thenRunAsync(
                         () -> {
                             consent = Optional.of(
-                                    new Consent(terms, around.nanoTime().getAsLong() + CONSENT.toNanos()));
+                                    new Consent(terms, context.nanoTime().getAsLong() + CONSENT.toNanos()));
                             storedSinceConsent = false;
                             report("consented", "the operator consented to new key shares: " + describe(terms));
                         },
-                        around.files());
+                        context.files());
     }
 
     private CompletableFuture<Void> requireConfirmedHost(MemberId newcomer, ByteString receivingKey) {
@@ -208,7 +208,7 @@ final class Resharing {
                                             + " repeat the command with --to and the host fingerprint that `"
                                             + Remedy.named("cluster cert show") + "` prints on " + name);
                         },
-                        around.files());
+                        context.files());
     }
 
     CompletableFuture<Reply.Builder> answer(MemberId caller, ShareKeyFile file, Reshare call) {
@@ -231,7 +231,7 @@ final class Resharing {
     private CompletableFuture<Reply.Builder> during(
             Plan plan, Function<Attempt, CompletableFuture<Reply.Builder>> step) {
         return CompletableFuture.completedFuture(plan)
-                .thenComposeAsync(asked -> step.apply(running(asked)), around.files());
+                .thenComposeAsync(asked -> step.apply(running(asked)), context.files());
     }
 
     private Attempt running(Plan plan) {
@@ -249,12 +249,12 @@ final class Resharing {
         Terms terms = plan.getTerms();
         requireWellFormed(plan);
         ShareRefusal.unless(
-                plan.getGeneration() <= Plans.highestGeneration(around.clock()), "the generation number is too high");
+                plan.getGeneration() <= Plans.highestGeneration(context.clock()), "the generation number is too high");
         boolean consented = consent.filter(one -> one.terms.equals(terms)).isPresent();
         if (plan.getPurpose() == Plan.Purpose.AUTOMATIC_REFRESH) {
             ShareRefusal.unless(!isBusy(terms), "another resharing is in progress");
         }
-        Attempt next = new Attempt(caller, plan, around.nanoTime().getAsLong() + ATTEMPT.toNanos());
+        Attempt next = new Attempt(caller, plan, context.nanoTime().getAsLong() + ATTEMPT.toNanos());
         if (consented || isRefresh(terms, survey)) {
             next.toDeal = file.shares().stream()
                     .filter(share -> share.generation() == terms.getBase())
@@ -264,7 +264,7 @@ final class Resharing {
             next.receivingKey = Optional.of(ReceivingKey.of(namedShare(file, plan)));
             cleanUp(file, survey);
             long generations = file.shares().stream()
-                    .filter(share -> rosters.formerHolders(List.of(share), around.member())
+                    .filter(share -> rosters.formerHolders(List.of(share), context.member())
                             .isEmpty())
                     .count();
             ShareRefusal.unless(
@@ -347,7 +347,7 @@ final class Resharing {
             terms.getHoldersMap().values().forEach(share -> points.put(share.getIndex(), share.getPoint()));
             terms.getNewcomersMap().forEach((id, point) -> points.put(plan.getNewcomerIndicesOrThrow(id), point));
             now.dealing =
-                    Optional.of(Dealing.of(own, terms.getThreshold(), points, Plans.context(plan), around.random()));
+                    Optional.of(Dealing.of(own, terms.getThreshold(), points, Plans.context(plan), context.random()));
             report(
                     "dealt",
                     "dealt the share of generation " + own.generation() + " for "
@@ -393,7 +393,7 @@ final class Resharing {
                             now.dealers = dealers;
                             return Reply.newBuilder().setValue(parts.hash());
                         },
-                        around.files());
+                        context.files());
     }
 
     private CompletableFuture<Reply.Builder> store(ShareKeyFile file, Attempt now) {
@@ -413,7 +413,7 @@ final class Resharing {
                             replies.forEach((holder, reply) -> rule.takeOver(key, holder, reply.getFloorsList()));
                             return store(file, running(now.plan), share);
                         },
-                        around.files());
+                        context.files());
     }
 
     private Reply.Builder store(ShareKeyFile file, Attempt now, KeyShare share) {
@@ -428,7 +428,7 @@ final class Resharing {
         write(file, Stream.concat(Stream.of(share), older.stream()).toList());
         storedSinceConsent = true;
         // This invalidates every consent that was given while this member lacked the share.
-        newcomerKey = ReceivingKey.draw(around.random());
+        newcomerKey = ReceivingKey.draw(context.random());
         now.receivingKey = Optional.empty();
         report(
                 "stored",
@@ -441,7 +441,7 @@ final class Resharing {
         return CompletableFuture.runAsync(
                         () -> attempt =
                                 attempt.filter(one -> !(one.coordinator.equals(caller) && one.plan.equals(plan))),
-                        around.files())
+                        context.files())
                 .thenCompose(forgotten -> file.shares().size() < 2
                         ? CompletableFuture.completedFuture(Reply.newBuilder())
                         : survey(file, survey -> {
@@ -470,7 +470,7 @@ final class Resharing {
 
     private void write(ShareKeyFile file, List<KeyShare> shares) {
         try {
-            lastWritten = Optional.of(file.store(shares, around.random()));
+            lastWritten = Optional.of(file.store(shares, context.random()));
         } catch (KeyFaultException e) {
             throw new ShareRefusal(e.getMessage());
         }

@@ -10,7 +10,7 @@ import io.raftkms.protocol.threshold.FrostSession;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.threshold.ShareRule.Early;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
@@ -80,13 +80,13 @@ final class ShareGiving {
     private final Map<Caller, Map<ByteString, Offered>> offered = new HashMap<>();
     private final Set<Caller> drawingFor = ConcurrentHashMap.newKeySet();
 
-    ShareGiving(ShareRule rule, Surroundings around) {
+    ShareGiving(ShareRule rule, Context context) {
         this.rule = rule;
-        this.member = around.member();
-        this.applied = around.applied();
-        this.clock = around.clock();
-        this.random = around.random();
-        this.signing = around.signing();
+        this.member = context.member();
+        this.applied = context.applied();
+        this.clock = context.clock();
+        this.random = context.random();
+        this.signing = context.signing();
     }
 
     /**

@@ -87,7 +87,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
      * @param urgent does the same for keys that are currently signing, so that they do not queue behind all other keys
      * @param files changes share files, one at a time
      */
-    record Surroundings(
+    record Context(
             ClusterMember member,
             AppliedIndex applied,
             Clock clock,
@@ -113,7 +113,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     private final ClusterMember member;
     private final OwnKeys keys;
-    private final Surroundings around;
+    private final Context context;
     private final GivenShares given;
     private final ShareRule rule;
     private final ShareGiving giving;
@@ -148,7 +148,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         signing.setRemoveOnCancelPolicy(true);
         this.member = member;
         this.keys = keys;
-        this.around = new Surroundings(
+        this.context = new Context(
                 member,
                 applied,
                 clock,
@@ -166,7 +166,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         this.fileWatch = new ShareFileWatch(member, keys, audit);
         this.given = new GivenShares(data.givenShares());
         this.rule = new ShareRule(member, keys, given, clock);
-        this.giving = new ShareGiving(rule, around);
+        this.giving = new ShareGiving(rule, context);
         this.wholeKeys = new WholeKeyRefusal(nanoTime);
         this.status = new ShareStatus(member, keys, given, fileWatch, this::partners, file -> of(file).rosters);
     }
@@ -234,17 +234,17 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     private OfKey of(ShareKeyFile file) {
         return byKey.computeIfAbsent(file.publicKey(), key -> {
             Partners partners = new Partners(
-                    key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
+                    key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, context.nanoTime);
             Rosters rosters = new Rosters(data.shareHolders(), key);
             ProvenHolders holders = new ProvenHolders(member.self());
-            Resharing resharing = new Resharing(key, partners, holders, rosters, rule, hosts, audit, around);
+            Resharing resharing = new Resharing(key, partners, holders, rosters, rule, hosts, audit, context);
             return new OfKey(
                     partners,
                     holders,
-                    new JointSigning(key, partners, holders, rule, around),
+                    new JointSigning(key, partners, holders, rule, context),
                     rosters,
                     resharing,
-                    new ReshareCoordinator(resharing, partners, rosters, around, coordinating),
+                    new ReshareCoordinator(resharing, partners, rosters, context, coordinating),
                     new AtomicBoolean(true));
         });
     }
@@ -314,7 +314,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                                 caller,
                                 own,
                                 call.getOffer(),
-                                around.forCommitments(call.getOffer().getUrgent()))
+                                context.forCommitments(call.getOffer().getUrgent()))
                         .thenApply(reply::addAllCommitments);
             }
             case SIGN -> {
@@ -390,7 +390,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         boolean onDisk = keepingFiles.isDone();
         if (onDisk) {
             boolean force = ++checks % FORCE_EVERY == 0;
-            keepingFiles = CompletableFuture.runAsync(() -> keepFiles(files, force), around.files);
+            keepingFiles = CompletableFuture.runAsync(() -> keepFiles(files, force), context.files);
         }
         List<CompletableFuture<?>> work = new ArrayList<>(List.of(keepingFiles));
         CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> survey = new CompletableFuture<>();
@@ -408,7 +408,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                             : ask.get());
         }
         // Ask last: each key has now noted its own shares, and needs answers that are newer than those.
-        CompletableFuture<?> unused = askAll(surveys, files).thenAcceptAsync(survey::complete, around.ahead);
+        CompletableFuture<?> unused = askAll(surveys, files).thenAcceptAsync(survey::complete, context.ahead);
         // The next check retries. A failed signature or the status reports the problem.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
@@ -422,7 +422,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
      * is already running cannot be joined, because its answers may be older than this call.
      */
     public CompletableFuture<?> survey() {
-        return askAll(new Surveys(this::call, around.nanoTime), keys.shareFiles());
+        return askAll(new Surveys(this::call, context.nanoTime), keys.shareFiles());
     }
 
     private CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> askAll(
@@ -491,7 +491,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
      * @return the threshold keys of the chain whose last lowering was to this position
      */
     public CompletableFuture<List<KeyId>> acceptLowering(String chainId, HeightRoundStep to) {
-        return CompletableFuture.supplyAsync(() -> accept(chainId, to), around.files);
+        return CompletableFuture.supplyAsync(() -> accept(chainId, to), context.files);
     }
 
     private List<KeyId> accept(String chainId, HeightRoundStep to) {
@@ -549,13 +549,13 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     @Override
     public void close() throws IOException {
-        List.of(around.signing, around.ahead, around.urgent, coordinating).forEach(ExecutorService::shutdownNow);
-        if (!around.files.isShutdown()) {
-            around.files.execute(() -> keys.shareFiles().forEach(fileWatch::check));
+        List.of(context.signing, context.ahead, context.urgent, coordinating).forEach(ExecutorService::shutdownNow);
+        if (!context.files.isShutdown()) {
+            context.files.execute(() -> keys.shareFiles().forEach(fileWatch::check));
         }
-        around.files.shutdown();
+        context.files.shutdown();
         try {
-            if (!around.files.awaitTermination(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!context.files.awaitTermination(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("the final check of the share files did not finish before shutdown");
             }
         } catch (InterruptedException e) {

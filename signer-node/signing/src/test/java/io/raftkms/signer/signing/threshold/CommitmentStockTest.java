@@ -10,7 +10,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.signing.threshold.CommitmentStock.Pair;
-import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Context;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
@@ -57,7 +57,7 @@ class CommitmentStockTest {
             new Partners(own.publicKey(), member, Holding::getDefaultInstance, this::call, () -> 0);
     private final CommitmentStock stock = new CommitmentStock(
             partners,
-            new Surroundings(
+            new Context(
                     member,
                     null,
                     Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),

@@ -73,7 +73,7 @@ class ShareYearsTest {
     }
 
     @Test
-    @Tag("lifecycle")
+    @Tag("long")
     @Timeout(1500)
     void keySurvivesHundredsOfOperations(@TempDir Path directory) throws Exception {
         play(directory, 400);

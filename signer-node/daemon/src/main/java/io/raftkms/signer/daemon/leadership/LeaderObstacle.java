@@ -1,7 +1,7 @@
 package io.raftkms.signer.daemon.leadership;
 
 /** What can speak against a member as leader. */
-public enum Handicap {
+public enum LeaderObstacle {
     KEYS("another member can sign with more of the enrolled keys"),
     DISK_SPACE("its disk is almost full"),
     DISK_SPEED("fsync on its disk is too slow"),
@@ -13,7 +13,7 @@ public enum Handicap {
 
     final String text;
 
-    Handicap(String text) {
+    LeaderObstacle(String text) {
         this.text = text;
     }
 }

@@ -16,10 +16,10 @@ import java.util.List;
  * @param index of the share; 0 without one
  * @param generation of the share; 0 without one
  * @param publicShares of the whole split in hex, beginning with index 1; the receiver checks its share with them
- * @param splitId 32 hexadecimal digits, with which an interrupted split is repeated; null for any other gift
+ * @param splitId 32 hexadecimal digits, with which an interrupted split is repeated; null for any other payload
  */
 @SuppressWarnings("ArrayRecordComponent") // so that it can be wiped
-public record KeyGift(
+public record KeyPayload(
         String publicKey,
         byte[] secret,
         Integer threshold,
@@ -29,7 +29,7 @@ public record KeyGift(
         String splitId) {
     public static final String SPLIT_ID = "[0-9a-f]{32}";
 
-    public KeyGift {
+    public KeyPayload {
         publicKey = ConsensusPublicKey.ofHex(String.valueOf(publicKey)).hex();
         publicShares = publicShares == null ? List.of() : List.copyOf(publicShares);
         if (splitId != null && !splitId.matches(SPLIT_ID)) {
@@ -40,13 +40,13 @@ public record KeyGift(
         }
     }
 
-    public static KeyGift whole(SecretSeed seed) {
-        return new KeyGift(seed.publicKey().hex(), seed.copy(), null, 0, 0, List.of(), null);
+    public static KeyPayload whole(SecretSeed seed) {
+        return new KeyPayload(seed.publicKey().hex(), seed.copy(), null, 0, 0, List.of(), null);
     }
 
-    /** @param split all shares; none if only this one is known, and then only the asked member takes the gift */
-    public static KeyGift share(KeyShare share, List<KeyShare> split, String splitId) {
-        return new KeyGift(
+    /** @param split all shares; none if only this one is known, and then only the asked member takes the payload */
+    public static KeyPayload share(KeyShare share, List<KeyShare> split, String splitId) {
+        return new KeyPayload(
                 share.publicKey().hex(),
                 share.value(),
                 share.threshold(),
@@ -58,8 +58,8 @@ public record KeyGift(
                 splitId);
     }
 
-    public static KeyGift emptyShare(ConsensusPublicKey key, int threshold) {
-        return new KeyGift(key.hex(), null, threshold, 0, 0, List.of(), null);
+    public static KeyPayload emptyShare(ConsensusPublicKey key, int threshold) {
+        return new KeyPayload(key.hex(), null, threshold, 0, 0, List.of(), null);
     }
 
     public ConsensusPublicKey key() {
@@ -80,6 +80,6 @@ public record KeyGift(
     /** Without the secret. */
     @Override
     public String toString() {
-        return "KeyGift[" + what() + "]";
+        return "KeyPayload[" + what() + "]";
     }
 }
