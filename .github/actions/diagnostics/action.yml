@@ -10,5 +10,5 @@ runs:
           signer-node/program/target/fuzz-*.log signer-node/program/src/test/resources/io/raftkms/signer/fuzz
     - uses: actions/upload-artifact@v7
       with:
-        name: diagnostics-${{ github.run_attempt }}
+        name: diagnostics-${{ job.check_run_id }}
         path: ${{ runner.temp }}/diagnostics.tar.gz
