@@ -5,7 +5,7 @@
 
   <groupId>io.raftkms</groupId>
   <artifactId>raftkms-parent</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>raftkms</name>
@@ -27,10 +27,12 @@
   </modules>
 
   <properties>
-    <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs "lifecycle". -->
-    <raftkms.excluded.groups>slow,lifecycle</raftkms.excluded.groups>
+    <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and the weekly workflow runs "long". -->
+    <raftkms.excluded.groups>slow,long</raftkms.excluded.groups>
     <!-- A test's output appears only with a failure. The profile named-tests turns it off. -->
     <raftkms.test.quiet>true</raftkms.test.quiet>
+    <!-- The time limit for a process that runs tests. -->
+    <raftkms.test.seconds>1800</raftkms.test.seconds>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -57,7 +59,6 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
 
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -349,6 +350,10 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache5-client</artifactId>
           </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -364,40 +369,84 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache5-client</artifactId>
           </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.auth</groupId>
         <artifactId>google-auth-library-oauth2-http</artifactId>
         <version>${google-auth.version}</version>
-        <!-- Ratis' jar has the same annotations. -->
+        <!-- The program uses the JDK's HTTP client. The other jars are empty, or have only annotations. -->
         <exclusions>
           <exclusion>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
           </exclusion>
+          <exclusion>
+            <groupId>org.apache.httpcomponents</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.auto.value</groupId>
+            <artifactId>auto-value-annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>j2objc-annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-context</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
-      <!-- Its libraries want several versions of these. -->
+      <!-- Its libraries want several versions of Gson. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>2.14.0</version>
       </dependency>
       <dependency>
-        <groupId>com.google.j2objc</groupId>
-        <artifactId>j2objc-annotations</artifactId>
-        <version>3.0.0</version>
-      </dependency>
-      <dependency>
         <groupId>io.grpc</groupId>
-        <artifactId>grpc-context</artifactId>
+        <artifactId>grpc-api</artifactId>
         <version>1.70.0</version>
+        <!-- Annotations, and Guava, which Google's library brings itself. -->
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -408,11 +457,6 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>
@@ -620,7 +664,7 @@
           <forkCount>2</forkCount>
           <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <!-- A test that hangs ends the build, and does not hold it. -->
-          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${raftkms.test.seconds}</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <!-- Each takes its ports from a range of its own. -->
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
@@ -664,7 +708,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- chaos-tests/suites/lifecycle: only the tests of that room in chaos-tests, which has the other half of this profile. -->
+      <!-- chaos-tests/suites/lifecycle: skips the tests of all other modules. The profile of the same name in chaos-tests selects the *Lifecycle classes. -->
       <id>lifecycle</id>
       <build>
         <plugins>

@@ -43,7 +43,7 @@ summary() { # SUITE [NOTE]
   [ "$failed" -eq 0 ]
 }
 
-# Ends a suite that cannot run on this machine. With RAFTKMS_NO_SKIP=yes, which .ci/slow sets, that is a failure.
+# Ends a suite that cannot run on this machine. With RAFTKMS_NO_SKIP=yes, which the release gate and the workflows set, that is a failure.
 skip_suite() { # SUITE REASON
   [ -z "${RAFTKMS_NO_SKIP:-}" ] || fail "$1: cannot run, $2"
   say "$1: skipped, $2"
@@ -147,16 +147,15 @@ choose_launcher() {
 # Runs a main class of chaos-tests.
 chaos() { # CLASS ARGUMENT...
   "$(java_command)" "-Xmx${RAFTKMS_CHAOS_HEAP:-256m}" -Draftkms.home="$PWD" -Draftkms.chaos.verbose="${RAFTKMS_VERBOSE:-false}" \
-    -cp 'chaos-tests/target/lib/*:chaos-tests/target/raftkms-chaos-tests-0.2.0-SNAPSHOT-tests.jar' "$@"
+    -cp 'chaos-tests/target/lib/*:chaos-tests/target/raftkms-chaos-tests-0.3.0-SNAPSHOT-tests.jar' "$@"
 }
 
 # Fills the array "options" with Maven's options for the cases that match the pattern. If it is empty, chooses those that CI has time for
-# (@InCi), or all of them with RAFTKMS_ALL=yes. With RAFTKMS_AFTER_CI=yes, a pattern leaves out the cases of CI.
+# (@InCi), or all of them with RAFTKMS_ALL=yes.
 choose_cases() { # PATTERN
   options=()
   if [ -n "$1" ]; then
     options+=("-Dit.test=$1")
-    [ -z "${RAFTKMS_AFTER_CI:-}" ] || options+=('-Dgroups=!ci')
   elif [ -z "${RAFTKMS_ALL:-}" ]; then
     options+=(-Dgroups=ci)
   fi

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkms</groupId>
     <artifactId>raftkms-parent</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raftkms-protocol</artifactId>
@@ -38,11 +38,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- Aligns the versions that protobuf and Jackson depend on. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
     </dependency>
     <!-- For QuietRun, which shortens the output of all modules' tests. -->
     <dependency>

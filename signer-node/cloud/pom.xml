@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkms</groupId>
     <artifactId>raftkms-signer-node</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raftkms-cloud</artifactId>
@@ -38,6 +38,12 @@
     <dependency>
       <groupId>com.google.auth</groupId>
       <artifactId>google-auth-library-oauth2-http</artifactId>
+    </dependency>
+    <!-- Google's HTTP client loads io.grpc.Context. It names only the empty jar grpc-context, which is excluded. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- A server in tests that sets its own Date header. -->
     <dependency>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkms</groupId>
     <artifactId>raftkms-signer-node</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raftkms-daemon</artifactId>
@@ -23,6 +23,13 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+      <!-- Only SockJS uses it. vertx-auth-common must stay, because every request loads its SecurityAudit. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-bridge-common</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Metrics registry. -->
     <dependency>
