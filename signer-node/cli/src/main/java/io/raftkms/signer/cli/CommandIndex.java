@@ -65,6 +65,7 @@ public final class CommandIndex {
                 task(
                         "Set up",
                         new Entry("demo", "Show a failover with three members on this machine"),
+                        new Entry("init", "Set up a single member, also in the directory of tmkms"),
                         new Entry("cluster", "Create a cluster, and manage its members and relays"),
                         new Entry("join", "Make this host a member, with an invitation"),
                         new Entry("config", "Check or show a configuration file"),
@@ -97,8 +98,7 @@ public final class CommandIndex {
                         "Test",
                         new Entry("drill", "Practice failures on a live cluster"),
                         new Entry("bench", "Measure a signer's latency"),
-                        new Entry("conformance", "Check that a remote signer behaves correctly")),
-                task(OLDER, new Entry("init", "Create the home of a single member; prefer `cluster init`")));
+                        new Entry("conformance", "Check that a remote signer behaves correctly")));
     }
 
     private static List<Task> clusterTasks() {

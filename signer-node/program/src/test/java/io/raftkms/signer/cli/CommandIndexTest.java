@@ -36,7 +36,9 @@ class CommandIndexTest {
                 .map(row -> row.strip().split(" ", 2)[0])
                 .containsExactlyInAnyOrderElementsOf(command.getSubcommands().keySet());
         assertThat(CommandIndex.tasks(command)).allMatch(task -> help.contains("\n" + task.title() + ":\n"));
-        assertThat(CommandIndex.tasks(command)).map(CommandIndex.Task::title).endsWith(CommandIndex.OLDER);
+        assertThat(CommandIndex.tasks(command))
+                .map(CommandIndex.Task::title)
+                .endsWith(command.getParent() == null ? "Test" : CommandIndex.OLDER);
     }
 
     @Test
