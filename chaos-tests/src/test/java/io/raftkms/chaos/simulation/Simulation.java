@@ -169,7 +169,9 @@ final class Simulation {
             case UNJAIL -> world.chain.jailed();
             case RESET -> world.chain.height() >= World.OLD_CHAIN_HEIGHT;
             case TAKE_OVER_NEW_CHAIN -> world.chain.highestSigned().isEmpty();
-            case TAKE_OVER_WRONG_KEY, TAKE_OVER_BESIDE_OLD_SIGNER -> seenVoting;
+            // Before the first block, the program reads no validators, so it cannot recognize a wrong key.
+            case TAKE_OVER_WRONG_KEY -> seenVoting && world.chain.height() > 0;
+            case TAKE_OVER_BESIDE_OLD_SIGNER -> seenVoting;
             case RAISE, RAISE_FOR_WAITING_CHAIN, PAUSE, GROW, RESTORE -> inCluster;
             case RESUME -> leader.is(KeyState::paused);
             case LOWER -> inCluster && leader.mark().height() > world.chain.openHeight();
