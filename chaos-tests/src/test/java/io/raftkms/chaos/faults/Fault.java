@@ -438,9 +438,10 @@ public enum Fault implements FaultKind {
             }
         }
 
+        /** On a full disk, a starting member also keeps its lock without the process id in it, and waits for space. */
         private boolean endsAMember(String file) {
             return EXEMPT.stream().noneMatch(file::startsWith)
-                    && !(error == DiskError.ENOSPC && file.startsWith(PROBE));
+                    && !(error == DiskError.ENOSPC && (file.startsWith(PROBE) || file.equals("lock")));
         }
     }
 
