@@ -76,12 +76,13 @@ public final class NodeSteps {
         return lines().stream().map(NodeLine::text).toList();
     }
 
-    /** The numbered steps from stopping the old signer up to, but without, starting the node. */
+    /** The numbered steps from stopping the node up to, but without, starting it again. */
     public String switchOver() {
         List<String> steps = new ArrayList<>();
+        // A node that has lost its signer retries a vote for minutes, and ignores SIGTERM meanwhile.
+        steps.add("Stop the node. Wait until it has exited.");
         steps.add("If the node uses a remote signer, stop that signer now. Disable its service, or delete " + chain.id()
                 + " from its configuration, so that a reboot cannot bring it back.");
-        steps.add("Stop the node.");
         steps.add(KeyFileStep.of(network, chain.id()));
         List<String> settings = settings();
         steps.addAll(

@@ -44,6 +44,12 @@ class NodeStepsTest {
     }
 
     @Test
+    void nodeIsStoppedWhileItStillHasItsSigner() {
+        assertThat(steps("hub-1", null, 27_101).switchOver())
+                .containsSubsequence("1. Stop the node.", "2. ", "stop that signer");
+    }
+
+    @Test
     void nodeInAContainerIsCoveredBeforeTheOldSignerIsStopped() {
         NodeSteps steps = steps("hub-1", null, 27_101);
 
