@@ -20,6 +20,12 @@ public final class SigningTwice {
                 + " twice, because its old votes stay valid under this chain id. " + SLASHING;
     }
 
+    /** Introduces the command that overrides the evidence for a height at which a chain waits. */
+    public static String beforeOverride(long open) {
+        return "The old signer may have voted at height " + open + " before it stopped. " + from(open)
+                + " Only if you know that the key has never signed at that height or above, use this override: ";
+    }
+
     /** For a first height above which only the operator knows the key's past. */
     public static String from(long first) {
         return "If the key has ever signed at height " + first + " or above under this chain id, even before a rollback"

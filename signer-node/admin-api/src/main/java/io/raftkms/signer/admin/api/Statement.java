@@ -20,6 +20,16 @@ public enum Statement {
     CHAIN_HEIGHT,
     /** The chain is halted and waits for this validator, and the key has not signed there above the mark. */
     CHAIN_WAITS,
+    /**
+     * {@link #CHAIN_WAITS} is only the command's suspicion. The operator has given no such option, and so has stated nothing
+     * about the key's signatures yet.
+     */
+    SUSPECTED_HALT,
+    /**
+     * The override for a halted height that nothing can be checked for: the key has never signed there or above. The reply
+     * {@link #NEVER} makes this statement, and any other reply declines it. As an option, this is {@link #IGNORE_RPC}.
+     */
+    NEVER_SIGNED,
     /** The chain is halted at the height that was found. */
     HALTED_HEIGHT,
     /** A node is stuck or lost, so RPC cannot tell whether the chain waits, or that the key has no vote there. */
@@ -38,4 +48,7 @@ public enum Statement {
 
     /** What an operator types to go on without the old signer's state file. */
     public static final String LOST = "lost";
+
+    /** What an operator types to state {@link #NEVER_SIGNED}. */
+    public static final String NEVER = "never";
 }

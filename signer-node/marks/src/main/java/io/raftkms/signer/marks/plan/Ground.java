@@ -26,6 +26,8 @@ sealed interface Ground {
         NODE_AHEAD,
         NODE_UNREAD,
         VALIDATORS_UNREAD,
+        /** With an initial height above 1, no node lists the validators before the first block. */
+        NO_BLOCK,
         TOO_FEW_VOTES,
         STILL_CHANGING
     }

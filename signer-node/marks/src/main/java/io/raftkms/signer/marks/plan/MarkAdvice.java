@@ -99,10 +99,11 @@ final class MarkAdvice {
                                 + " a node that has its newest block: ",
                         again.with("--rpc", Placeholder.URL));
             case NODE_UNREAD -> Advice.of(READ_EVERY_NODE + OVERRIDE, override.asOptional());
-            case VALIDATORS_UNREAD ->
+            case VALIDATORS_UNREAD -> Advice.of("Repeat the command." + OVERRIDE, override.asOptional());
+            case NO_BLOCK ->
                 Advice.of(
-                        "Repeat the command. On a chain with an initial_height above 1, no node"
-                                + " can list the validators before the first block." + OVERRIDE,
+                        "On a chain with an initial_height above 1, no node can list the validators before the first"
+                                + " block. So give the newest state file of the signer that ran last." + OVERRIDE,
                         override.asOptional());
             case TOO_FEW_VOTES -> Advice.of(AWAIT_OTHER_VOTES + OVERRIDE, override.asOptional());
             case STILL_CHANGING -> Advice.of("Repeat the command.");

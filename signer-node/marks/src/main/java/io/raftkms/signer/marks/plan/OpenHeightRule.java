@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * <tr><td>the network was heard<td>Each of our nodes shows its votes for that height. One of them has votes of other
  *     validators in a round that is not over, which with our power make more than two thirds; a sole validator needs none.
  *     A second read, after time for gossip, shows the same rounds and no new vote of the key.
- * <tr><td>the operator's word<td>An override was given, or the chain has no RPC.
+ * <tr><td>the operator's word<td>An override was given. {@link WaitingChain} says what counts as one on a chain without RPC.
  * </table>
  *
  * <p>No ground outweighs a vote that the first read shows. The caller refuses a mark below that vote, or raises the mark to it.
@@ -114,7 +114,7 @@ final class OpenHeightRule {
         Evidence<ValidatorSet> validators = chain.validatorsAt(height);
         if (validators.found().isEmpty()) {
             return new Ground.Missing(
-                    Gap.VALIDATORS_UNREAD,
+                    height > 1 && votes.newest().orElse(-1) == 0 ? Gap.NO_BLOCK : Gap.VALIDATORS_UNREAD,
                     "the validators of height " + height + " cannot be read: "
                             + validators.trouble().orElse("the chain is already past that height"));
         }

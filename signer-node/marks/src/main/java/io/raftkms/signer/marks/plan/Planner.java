@@ -405,8 +405,8 @@ public final class Planner {
     }
 
     /**
-     * Enrolls the key as {@code state init} does without evidence, so this needs no override. The height is asked for last,
-     * because it must cover everything that the old signer has signed in a block.
+     * Enrolls the key as {@code state init} does without evidence, so this needs no override. The height is asked for
+     * while the old signer still runs. That signer's later votes are covered by the confirmation, not by this floor.
      */
     private Plan fromTypedHeight(Optional<Long> stated) {
         boolean asksHeight = stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT);
@@ -424,9 +424,6 @@ public final class Planner {
                     "this cluster's log entries cannot keep a key from signing until its mark is confirmed",
                     Rehearsal.upgradeFirst());
         }
-        if (intent.lacks(Statement.OLD_SIGNER_STOPPED)) {
-            return new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest);
-        }
         if (asksHeight) {
             takeOver.describeHeight();
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
@@ -440,8 +437,11 @@ public final class Planner {
                     Advice.of("Give the chain's newest block with --height, and not the height at which it waits."));
         }
         tooHigh.ifPresent(why -> say("warning: " + why));
-        return tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)
-                ? new Plan.Ask(Statement.ACCEPT_HALT)
+        if (tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)) {
+            return new Plan.Ask(Statement.ACCEPT_HALT);
+        }
+        return intent.lacks(Statement.OLD_SIGNER_STOPPED)
+                ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
                 : submit();
     }
 
@@ -504,7 +504,11 @@ public final class Planner {
         requireNoSignatureAbove(after().reached());
         // The leader has neither the operator's file nor the operator's addresses.
         if (intent.stage() != Stage.SUBMISSION && !isAlreadyOpen()) {
-            signOn(chain.requireGround(after(), floor, stated.isPresent()), floor);
+            Ground ground = chain.requireGround(after(), floor, stated.isPresent());
+            signOn(ground, floor);
+            if (chain.lacksOverride(ground, OpenVotes.heightAfter(floor))) {
+                return new Plan.Ask(Statement.NEVER_SIGNED, OpenVotes.heightAfter(floor));
+            }
         }
         if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
             return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));

@@ -13,6 +13,7 @@ import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.StopOrder;
 import io.raftkms.signer.admin.report.ChainIdMismatch;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.Holders;
@@ -283,7 +284,8 @@ final class TakeOverChecks {
             return Advice.NONE;
         }
         return Advice.of(
-                "\nIf the chain needs this validator and the state file is lost, stop the old signer permanently. Run this with the"
+                "\nIf the chain needs this validator and the state file is lost, stop the old signer permanently. "
+                        + StopOrder.NODE_FIRST + " Run this with the"
                         + " chain's newest block or, after a rollback, with the greatest height that it ever had. Then start the"
                         + " node, and follow the status: ",
                 Remedy.run("state init")
@@ -502,7 +504,8 @@ final class TakeOverChecks {
     /** A sealed key may have had no other signer, as after a rename that was called off. */
     private Advice withFile(String introduction) {
         Advice advice = Advice.of(
-                        introduction + "stop the old signer, copy its state file, and run: ",
+                        introduction + "stop the old signer. " + StopOrder.NODE_FIRST
+                                + " Then copy the signer's state file, and run: ",
                         Remedy.run("chain take-over")
                                 .with(id, "--state", Placeholder.STATE_FILE)
                                 // Only a command without a terminal accepts a halt in advance, and it cannot ask for

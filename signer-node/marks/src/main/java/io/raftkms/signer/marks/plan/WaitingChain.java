@@ -2,6 +2,7 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
@@ -17,6 +18,7 @@ import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -25,6 +27,16 @@ import java.util.function.Consumer;
  * The rules of {@link Statement#CHAIN_WAITS}. With this statement a key signs at the halted height although its mark is
  * unconfirmed. This class finds that height, and asks {@link OpenHeightRule} for a ground. Without one, or if RPC
  * contradicts the statement, it fails with a {@link CommandException}.
+ *
+ * <table>
+ * <caption>What counts as an override if there is no evidence; the first row that applies</caption>
+ * <tr><td>{@link Statement#IGNORE_RPC}<td>that statement
+ * <tr><td>the key was enrolled for a new chain, which still has no block<td>that enrollment
+ * <tr><td>the chain has RPC, or several nodes and no state file<td>nothing else
+ * <tr><td>the key is sealed, and {@link Statement#NEVER_USED_ELSEWHERE}<td>that statement
+ * <tr><td>a state file that is no evidence, or a {@link Statement#SUSPECTED_HALT}<td>{@link Statement#NEVER_SIGNED}
+ * <tr><td>otherwise<td>{@code --chain-waits} without a file, which states that the key has never signed there
+ * </table>
  */
 final class WaitingChain {
     /** No floor can be at height 0. This one costs only the first proposal of a chain. */
@@ -161,12 +173,46 @@ final class WaitingChain {
                 .with("--chain-waits", "--ignore-rpc")
                 .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL);
         boolean fileHelps = !(intent.claim() instanceof Claim.FromFiles)
-                && (missing.gap() == Ground.Gap.TOO_FEW_VOTES || missing.gap() == Ground.Gap.VALIDATORS_UNREAD);
+                && Set.of(Ground.Gap.TOO_FEW_VOTES, Ground.Gap.VALIDATORS_UNREAD, Ground.Gap.NO_BLOCK)
+                        .contains(missing.gap());
         if (fileHelps) {
             say.accept("note: if you have the newest state file of the signer that ran last, give that file to `"
                     + Remedy.named("chain take-over") + "` with --state and --chain-waits. Never give an older copy.");
         }
         throw new CommandException(List.of(MarkAdvice.refusal(missing, again.with("--chain-waits"), override)));
+    }
+
+    /**
+     * Whether the operator still has to be asked for the override. Whoever gives a state file relies on that file, and so has
+     * not chosen an override.
+     *
+     * @param open the height at which the key would sign
+     */
+    boolean lacksOverride(Ground ground, long open) {
+        boolean chosen = intent.has(Statement.IGNORE_RPC)
+                || returnsUnused()
+                || !(intent.claim() instanceof Claim.FromFiles || intent.has(Statement.SUSPECTED_HALT));
+        if (chosen || !ground.equals(OpenHeightRule.WITHOUT_RPC) || intent.stage() == Stage.DRY_RUN) {
+            return false;
+        }
+        Optional<PlanRequest.Reply> reply = intent.reply(Statement.NEVER_SIGNED);
+        if (reply.filter(given -> !given.typed().equals(Statement.NEVER) || given.shown() > open)
+                .isPresent()) {
+            throw new CommandException(
+                    MessageCode.HALT_NOT_CONFIRMED,
+                    "you have not stated that the key has never signed at height " + open + " or above",
+                    Advice.of(
+                            "If the chain waits, and you have the state file that the old signer wrote last, run: ",
+                            Remedy.run("chain take-over")
+                                    .with(intent.chainId(), "--chain-waits", "--state", Placeholder.STATE_FILE)));
+        }
+        return reply.isEmpty();
+    }
+
+    /** Whether the operator vouches that the key has signed nothing since this cluster sealed it. */
+    private boolean returnsUnused() {
+        return intent.has(Statement.NEVER_USED_ELSEWHERE)
+                && facts.ledger().key(intent.key()).filter(KeyState::sealed).isPresent();
     }
 
     private Ground ground(KeyState after, HeightRoundStep floor) {
@@ -183,12 +229,27 @@ final class WaitingChain {
         if (byFile.isPresent()) {
             return byFile.get();
         }
-        if (intent.claim() instanceof Claim.FromFiles) {
-            say.accept(
-                    "note: the key may have signed after the state file was written, so the file alone is not enough");
+        if (intent.claim() instanceof Claim.FromFiles given) {
+            say.accept("note: the state file says " + ChosenFile.highest(given.files())
+                    + ", and the key may have signed after that, so the file is no evidence for height "
+                    + OpenVotes.heightAfter(floor));
+        } else if (awaitsLaunch()) {
+            return OpenHeightRule.NEW_CHAIN;
         }
         boolean commandIsWord = !facts.chain().hasRpc() && (linked.count() == 1 || file.isPresent());
         return commandIsWord ? rule.byOperatorsWord() : rule.byNetwork();
+    }
+
+    /** The operator has stated that the key has never signed, and has only missed the chain's initial height. */
+    private boolean awaitsLaunch() {
+        return facts.ledger()
+                        .key(intent.key())
+                        .filter(key -> key.enrolment() instanceof Enrolment.NewChain && key.unused())
+                        .filter(key -> key.seal().isEmpty() && key.lowering().isEmpty())
+                        .flatMap(KeyState::doubt)
+                        .filter(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN)
+                        .isPresent()
+                && guards.isBeforeFirstBlock();
     }
 
     /** The last signer's state, if the key can already vote above this floor: a confirmed mark, or a verified state file. */

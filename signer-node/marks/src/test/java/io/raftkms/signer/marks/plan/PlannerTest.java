@@ -5,6 +5,7 @@ import static io.raftkms.signer.admin.api.Statement.CHAIN_HEIGHT;
 import static io.raftkms.signer.admin.api.Statement.CHAIN_WAITS;
 import static io.raftkms.signer.admin.api.Statement.HALTED_HEIGHT;
 import static io.raftkms.signer.admin.api.Statement.IGNORE_RPC;
+import static io.raftkms.signer.admin.api.Statement.NEVER_SIGNED;
 import static io.raftkms.signer.admin.api.Statement.NO_STATE_FILE;
 import static io.raftkms.signer.admin.api.Statement.OLD_SIGNER_STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -426,10 +429,10 @@ class PlannerTest {
     }
 
     @Test
-    void takeOverWithoutRpcAsksForTheStopThenForTheHeightAndNeedsNoOverride() {
+    void takeOverWithoutRpcAsksForTheHeightBeforeTheStopAndNeedsNoOverride() {
         chain.hasRpc = false;
         chain.unreadable = true;
-        Intent intent = answer(answer(Intent.takeOver(KEY, FROM_CHAIN), OLD_SIGNER_STOPPED, ""), CHAIN_HEIGHT, "100");
+        Intent intent = answer(answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, "");
 
         assertThat(word(intent)).isEmpty();
         ImportRequest call =
@@ -516,7 +519,7 @@ class PlannerTest {
         chain.halted = true;
         Intent lost = answer(Intent.takeOver(KEY, FROM_CHAIN), NO_STATE_FILE, Statement.LOST);
 
-        carryOut(answer(answer(lost, OLD_SIGNER_STOPPED, ""), CHAIN_HEIGHT, "100"));
+        carryOut(answer(answer(lost, CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, ""));
 
         assertThat(trust()).isEqualTo(MarkTrust.NONE);
         Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS);
@@ -639,7 +642,86 @@ class PlannerTest {
         chain.unreadable = true;
         assertRefused(intent, MessageCode.WATCH_NOT_DONE);
         chain.hasRpc = false;
-        assertThat(word(intent)).isPresent();
+        assertThat(word(answer(intent, NEVER_SIGNED, Statement.NEVER))).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, false", "false, 1, false", "true, 2, false", "true, 1, true"})
+    void stateFileThatIsNoEvidenceNeverBecomesAnOverrideByItself(boolean takeOver, int nodes, boolean imported) {
+        haltWithoutRpcAt(101);
+        chain.linked = new LinkedNodes(List.of(), nodes);
+        if (imported) {
+            carryOut(Intent.of(KEY, file(99), OLD_SIGNER_STOPPED));
+        }
+        Set<Statement> script = Set.of(OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+        Intent intent = new Intent(KEY, file(99), takeOver, Stage.PREPARATION, script, Map.of());
+
+        assertThat(plan(intent)).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
+        assertThat(plan(intent.at(Stage.REPETITION))).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
+        assertThat(planned(intent).notes()).anyMatch(note -> note.sentence().contains(SigningTwice.from(101)));
+        assertRefused(answer(intent, NEVER_SIGNED, ""), MessageCode.HALT_NOT_CONFIRMED);
+        assertRefused(answer(intent, NEVER_SIGNED, "yes"), MessageCode.HALT_NOT_CONFIRMED);
+        assertThat(word(answer(intent, NEVER_SIGNED, Statement.NEVER))).isPresent();
+        assertThat(word(intent.statingIf(true, IGNORE_RPC))).isPresent();
+    }
+
+    @Test
+    void stateFileThatEndsTheLastBlockNeedsNoOverrideWithoutRpc() {
+        haltWithoutRpcAt(101);
+
+        assertThat(word(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT)))
+                .isEmpty();
+    }
+
+    @Test
+    void statementThatNobodyElseHasUsedTheKeyIsAnOverrideOnlyForASealedKey() {
+        haltWithoutRpcAt(101);
+        Intent unused = Intent.of(
+                KEY, file(90), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT, Statement.NEVER_USED_ELSEWHERE);
+        assertThat(plan(unused)).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
+
+        carryOut(Intent.of(KEY, file(90), OLD_SIGNER_STOPPED));
+        apply(new Command.Seal(KEY));
+        assertThat(word(unused)).isPresent();
+    }
+
+    @Test
+    void haltThatOnlyTheCommandSuspectsNeedsTheOverrideForThatHeight() {
+        haltWithoutRpcAt(101);
+        apply(new Command.Enrol(KEY, floor(90)));
+        Intent suspected = Intent.of(KEY, DETECTED, CHAIN_WAITS, Statement.SUSPECTED_HALT);
+        Intent never = answer(suspected, NEVER_SIGNED, Statement.NEVER);
+
+        assertThat(word(answer(never, HALTED_HEIGHT, "101"))).isPresent();
+        haltWithoutRpcAt(95);
+        assertRefused(never, MessageCode.HALT_NOT_CONFIRMED);
+    }
+
+    @Test
+    void newChainThatWasEnrolledWithoutItsInitialHeightNeedsNoSecondOverride() {
+        chain.newest = 0;
+        chain.firstHeight = 1000;
+        chain.hidesValidators = true;
+        Intent waits = Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(999))), CHAIN_WAITS);
+        carryOut(Intent.takeOver(KEY, NEW_CHAIN));
+        assertThat(word(waits)).isPresent();
+
+        chain.vote = new HeightRoundStep(1000, 0, Step.PREVOTE);
+        assertRefused(waits, MessageCode.MARK_BELOW_SIGNATURE);
+
+        chain.vote = null;
+        chain.newest = 999;
+        assertRefused(waits, MessageCode.WATCH_NOT_DONE);
+
+        chain.newest = 0;
+        apply(new Command.Distrust(KEY));
+        assertRefused(waits, MessageCode.WATCH_NOT_DONE);
+    }
+
+    private void haltWithoutRpcAt(long height) {
+        chain.hasRpc = false;
+        chain.unreadable = true;
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(height), List.of(height));
     }
 
     @Test

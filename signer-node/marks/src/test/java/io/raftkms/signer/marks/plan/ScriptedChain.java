@@ -18,6 +18,7 @@ final class ScriptedChain implements ChainProbe {
 
     long newest = 100;
     long earliest = 1;
+    long firstHeight = 1;
     String nodeKey = OTHER;
     Map<String, Long> powers;
     HeightRoundStep signed;
@@ -94,7 +95,7 @@ final class ScriptedChain implements ChainProbe {
             shown.add(new OpenVotes.Shown(
                     "first",
                     true,
-                    TestRpc.votes("first", address, newest + 1, round, Optional.ofNullable(vote), heard)));
+                    TestRpc.votes("first", address, openHeight(), round, Optional.ofNullable(vote), heard)));
         }
         return new OpenVotes(shown, unread, unreadable ? OptionalLong.empty() : OptionalLong.of(newest), readAt);
     }
@@ -138,7 +139,11 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<Halt> halt() {
-        return read(halted ? new Halt(newest + 1, Optional.empty()) : null);
+        return read(halted ? new Halt(openHeight(), Optional.empty()) : null);
+    }
+
+    private long openHeight() {
+        return newest == 0 ? firstHeight : newest + 1;
     }
 
     private <T> Evidence<T> read(T value) {

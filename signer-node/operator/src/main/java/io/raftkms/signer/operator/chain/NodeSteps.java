@@ -79,7 +79,7 @@ public final class NodeSteps {
     /** The numbered steps from stopping the node up to, but without, starting it again. */
     public String switchOver() {
         List<String> steps = new ArrayList<>();
-        // A node that has lost its signer retries a vote for minutes, and ignores SIGTERM meanwhile.
+        // StopOrder has the reason for this order.
         steps.add("Stop the node. Wait until it has exited.");
         steps.add("If the node uses a remote signer, stop that signer now. Disable its service, or delete " + chain.id()
                 + " from its configuration, so that a reboot cannot bring it back.");

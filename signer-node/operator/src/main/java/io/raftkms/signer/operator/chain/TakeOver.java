@@ -69,9 +69,8 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         if (options.states(Statement.OLD_SIGNER_STOPPED) && !enrolled.already() && !connected) {
             run.say("Make sure that you have taken these steps, and then start the node:\n" + toDo);
         }
-        boolean opened =
-                options.states(Statement.CHAIN_WAITS) || options.initialHeight().isPresent();
-        if (options.states(Statement.CHAIN_WAITS) || (opened && connected)) {
+        boolean opened = options.states(Statement.CHAIN_WAITS);
+        if (opened || (options.initialHeight().isPresent() && connected)) {
             run.say("Restart the validator node if it has already requested a signature. A node never repeats a request"
                     + " that was refused.");
         }

@@ -4,7 +4,6 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
@@ -15,7 +14,7 @@ import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
-import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.state.FilesDeclined;
 import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.state.StateImport;
 import java.nio.file.Path;
@@ -34,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>The evidence; the first row that applies</caption>
  * <tr><td>an option names it<td>that evidence
- * <tr><td>the member's configuration leads to a state file of tmkms<td>that file, unless a block has a later signature. The
- *     operator must see the file's position, so this needs a terminal, and a key that is not enrolled yet
+ * <tr><td>the member's configuration leads to a state file of tmkms, and the key is not enrolled yet<td>that file, unless a
+ *     block has a later signature. The operator sees its position and age, and may decline it. A script must name it
  * <tr><td>otherwise<td>the chain's height, which RPC or the node's requests confirm
  * </table>
  */
@@ -64,6 +63,10 @@ final class TakeOverEnrolment {
             if (imported.isPresent()) {
                 return imported.get();
             }
+            if (!files.isEmpty()) {
+                run.say("The takeover goes on by the chain's height, without a state file.");
+                files = List.of();
+            }
         }
         if (!files.isEmpty()) {
             return fromFiles(read(), options.stated(), steps);
@@ -91,11 +94,10 @@ final class TakeOverEnrolment {
                 .filter(key -> publicKey == null || key.publicKey().equalsIgnoreCase(publicKey));
     }
 
-    /** An earlier run may have refuted the files. A script's dry run must show what the script will do. */
+    /** An earlier run may have refuted the files, or the operator has declined them. */
     private boolean mayUseFoundFiles() {
-        return (System.console() != null || !run.dryRun())
-                && run.connection().ledger().keys().stream()
-                        .noneMatch(key -> key.chainId().equals(id));
+        return run.connection().ledger().keys().stream()
+                .noneMatch(key -> key.chainId().equals(id));
     }
 
     private static boolean isTakeOverByHeight(Remedy step) {
@@ -104,24 +106,28 @@ final class TakeOverEnrolment {
                 && step.arguments().size() == 1;
     }
 
-    /** Empty if the plan finds a later signature, and advises the takeover without the files. */
+    /** Empty if the operator declines the files, or the plan finds a later signature and advises the takeover without them. */
     private Optional<EnrolmentReport> withFoundFiles(String steps) {
         while (true) {
             StateImport read = read();
             try {
-                return Optional.of(fromFiles(read, without(Statement.OLD_SIGNER_STOPPED), steps));
+                return Optional.of(change().showing(steps)
+                        .offering(read)
+                        .run(request(read, without(Statement.OLD_SIGNER_STOPPED))));
+            } catch (FilesDeclined declined) {
+                return Optional.empty();
             } catch (CommandException refused) {
                 Failure why = refused.failures().get(0);
                 if (why.advice().remedies().stream().anyMatch(TakeOverEnrolment::isTakeOverByHeight)) {
-                    run.say(
-                            "note: the key has signed after the state file was read, so the takeover uses the chain's height");
-                    files = List.of();
+                    run.say("note: the key has signed after the state file was read");
                     return Optional.empty();
                 }
                 if (why.code() != MessageCode.IMPORT_REFUSED || read.changed().isEmpty()) {
                     throw refused;
                 }
                 run.say("The old signer was still writing its state file, so the command reads that file again.");
+            } finally {
+                read.takeDescription().ifPresent(run::say);
             }
         }
     }
@@ -138,20 +144,15 @@ final class TakeOverEnrolment {
             return true;
         }
         if (System.console() == null || !mayAsk) {
-            run.say(options.withoutQuestions(files, OptionalLong.of(height))
-                    .at(file())
-                    .sentence());
+            run.say(withoutQuestions(OptionalLong.of(height)).at(file()).sentence());
             return false;
         }
         run.say("The node has asked for nothing since its vote at height " + height
                 + " was refused, so the chain may wait for"
                 + " this validator. If it does not, press Enter at the next question.");
         // The operator has not seen this question in advance, so --yes does not answer it.
-        Set<Statement> stated = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
+        Set<Statement> stated = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
         try {
-            if (!hasRpc && (files.isEmpty() || keys().anyMatch(key -> key.mark().height() < height - 1))) {
-                requireOverride(height);
-            }
             if (files.isEmpty()) {
                 raise(Optional.empty(), stated);
             } else {
@@ -167,30 +168,25 @@ final class TakeOverEnrolment {
         }
     }
 
-    /** Without RPC and without a current state file, the plan can check nothing, so the operator must choose the override. */
-    private void requireOverride(long height) {
-        String typed = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
-                .ask("The old signer may have voted at height " + height
-                        + " before it stopped, and without RPC only its state"
-                        + " file shows that. If you have that file, press Enter.\nType \"never\" if you know that the key has"
-                        + " never signed at height " + height + " or above: ");
-        if (!typed.equals("never")) {
-            throw new CommandException(
-                    MessageCode.HALT_NOT_CONFIRMED,
-                    "the answer was not \"never\"",
-                    Advice.of(
-                            "If the chain waits, run this with the old signer's newest state file: ",
-                            options.others().with("--chain-waits", "--state", Placeholder.STATE_FILE)));
-        }
+    /** The command for a script. The plan says whether the files are evidence for the height at which the chain waits. */
+    private Advice withoutQuestions(OptionalLong waitsAt) {
+        Set<Statement> waits = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
+        boolean rejected = waitsAt.isPresent()
+                && !files.isEmpty()
+                && change().wouldAsk(request(read(), waits), Statement.NEVER_SIGNED);
+        return options.withoutQuestions(files, waitsAt, rejected);
     }
 
     private EnrolmentReport fromFiles(StateImport read, Set<Statement> stated, String steps) {
-        EnrolmentReport report =
-                change().showing(steps).from(read).run(request(read.wanted(true).asTakeOver(), stated));
+        EnrolmentReport report = change().showing(steps).from(read).run(request(read, stated));
         if (!steps.isEmpty()) {
             read.takeDescription().ifPresent(run::say);
         }
         return report;
+    }
+
+    private PlanRequest request(StateImport read, Set<Statement> stated) {
+        return request(read.wanted(true).asTakeOver(), stated);
     }
 
     private EnrolmentReport raise(Optional<HeightRoundStep> floor, Set<Statement> stated) {
@@ -209,8 +205,8 @@ final class TakeOverEnrolment {
 
     private MarkChange change() {
         return new MarkChange(run.connection(), options.command(), run::say)
-                .orWithoutTerminal(() -> options.withoutQuestions(
-                        files, run.connection().status().assessment().waitsAt(id)));
+                .orWithoutTerminal(() ->
+                        withoutQuestions(run.connection().status().assessment().waitsAt(id)));
     }
 
     private StateImport read() {

@@ -5,7 +5,10 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.StopOrder;
+import io.raftkms.signer.operator.state.StateImport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,39 +63,64 @@ public record TakeOverOptions(
     }
 
     /**
-     * The command that needs no terminal.
+     * The command that needs no terminal. The text before it asks what a terminal would ask, and has the same warnings.
      *
      * @param files empty to take the chain over by its height
      * @param waitsAt the height at which the chain seems to wait for this validator
+     * @param rejected whether the plan rejects the files as evidence for that height
      */
-    Advice withoutQuestions(List<Path> files, OptionalLong waitsAt) {
+    public Advice withoutQuestions(List<Path> files, OptionalLong waitsAt, boolean rejected) {
         // The operator vouches for the height after this one, so a height that was given earlier must still fit.
         Object newest = height.filter(given -> waitsAt.orElse(given + 1) == given + 1)
                 .<Object>map(given -> given)
                 .orElse(Placeholder.HEIGHT);
-        Remedy command = others.with("--old-signer-stopped")
-                .withIf(files.isEmpty(), "--height", newest)
+        Remedy stopped = others.with("--old-signer-stopped");
+        Remedy command = stopped.withIf(files.isEmpty(), "--height", newest)
                 .withIf(waitsAt.isPresent() || states(Statement.CHAIN_WAITS), "--chain-waits", "--yes")
-                .withIf(states(Statement.IGNORE_RPC), "--ignore-rpc")
+                .withIf(rejected || states(Statement.IGNORE_RPC), "--ignore-rpc")
                 .withIf(!files.isEmpty(), "--state", files);
-        String halt = waitsAt.isEmpty()
-                ? ""
-                : " The chain seems to wait for this validator at height " + waitsAt.getAsLong()
-                        + ". Omit --chain-waits unless a block explorer confirms that"
-                        + (files.isEmpty()
-                                ? ", and you know that the key has never signed at that height or above."
-                                : ".");
+        Advice halt = waitsAt.isEmpty()
+                ? Advice.NONE
+                : Advice.of(" The chain seems to wait for this validator at height " + waitsAt.getAsLong()
+                        + ". Omit --chain-waits unless a block explorer confirms that.");
         return Advice.of(
-                "Run the command without options on a terminal, or answer with options. Stop the old signer permanently."
-                        + halt
-                        + " Then run"
-                        + (newest == Placeholder.HEIGHT && files.isEmpty()
-                                ? " this with the height of the chain's newest block: "
-                                : ": "),
+                "Run the command without options on a terminal, or answer with options. Stop the old signer permanently. "
+                        + StopOrder.NODE_FIRST,
+                halt,
+                files.isEmpty()
+                        ? byHeight(command, waitsAt, newest == Placeholder.HEIGHT)
+                        : byFiles(command, waitsAt, rejected),
+                files.isEmpty() || !stateFiles.isEmpty()
+                        ? Advice.NONE
+                        : Advice.of(
+                                "\nTo go on without that file, run this with the height of the chain's newest block: ",
+                                stopped.with("--height", Placeholder.HEIGHT).asOptional()));
+    }
+
+    private Advice byHeight(Remedy command, OptionalLong waitsAt, boolean lacksHeight) {
+        return Advice.of(
+                waitsAt.isEmpty()
+                        ? ""
+                        : " Omit it too unless you know that the key has never signed at that height or above. "
+                                + SigningTwice.from(waitsAt.getAsLong()),
+                lacksHeight ? " Then run this with the height of the chain's newest block: " : " Then run: ",
                 command,
-                files.isEmpty() && height.isEmpty()
+                height.isEmpty()
                         ? "\nA chain without a block needs the old signer's state file with --state, or --new-chain if the"
                                 + " key has never signed under this chain id."
                         : "");
+    }
+
+    private Advice byFiles(Remedy command, OptionalLong waitsAt, boolean rejected) {
+        if (waitsAt.isEmpty() || !(rejected || states(Statement.IGNORE_RPC))) {
+            return Advice.of(" " + StateImport.ONLY_THE_LAST + " Then run: ", command);
+        }
+        return Advice.of(
+                rejected
+                        ? " The key may have signed after the state file was written, so the file is no evidence. If the old signer has written a"
+                                + " newer file, give that file with --state instead.\n"
+                        : "\n",
+                SigningTwice.beforeOverride(waitsAt.getAsLong()),
+                command.asOptional());
     }
 }

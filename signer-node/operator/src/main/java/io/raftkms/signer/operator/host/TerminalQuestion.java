@@ -11,6 +11,9 @@ import java.io.Console;
  * @param option confirms it in advance; null if no script may do that
  */
 public record TerminalQuestion(MessageCode unconfirmed, String option) {
+    /** How often a question is asked if its answers are mistyped. A program that types would repeat its answer forever. */
+    public static final int ATTEMPTS = 3;
+
     /** The terminal to ask on; without one, the command ends. */
     public Console console() {
         Console console = System.console();
@@ -34,6 +37,21 @@ public record TerminalQuestion(MessageCode unconfirmed, String option) {
             return "";
         }
         return typed.strip();
+    }
+
+    /** Whether the operator types this word. Enter declines, and any other answer counts as mistyped. */
+    public boolean confirms(String word, String prompt) {
+        return confirms(word, prompt, ask(prompt));
+    }
+
+    /** @param first the answer that the operator has already given */
+    public boolean confirms(String word, String prompt, String first) {
+        String typed = first;
+        for (int attempt = 1; attempt < ATTEMPTS && !typed.isEmpty() && !typed.equals(word); attempt++) {
+            console().printf("That was not \"%s\". To decline, press Enter.%n", word);
+            typed = ask(prompt);
+        }
+        return typed.equals(word);
     }
 
     /**

@@ -30,8 +30,12 @@ record GivenStateFile(Path path, byte[] content) {
     }
 
     HeightRoundStep at() {
+        return parse().at();
+    }
+
+    StateFile parse() {
         try {
-            return StateFile.parse(content).at();
+            return StateFile.parse(content);
         } catch (FileFormatException e) {
             // It may have been the highest, so the others do not replace it.
             throw new CommandException(MessageCode.STATE_FILE_DAMAGED, path + ": " + e.getMessage());

@@ -12,7 +12,9 @@ import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.StopOrder;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
@@ -49,6 +51,7 @@ public final class MarkChange {
     private final Set<String> said = new HashSet<>();
 
     private Optional<StateImport> files = Optional.empty();
+    private boolean filesAreOffered;
     private Optional<String> nodeSteps = Optional.empty();
     private Optional<Supplier<Advice>> scripted = Optional.empty();
 
@@ -82,6 +85,12 @@ public final class MarkChange {
         return this;
     }
 
+    /** The operator has not named the files, and may decline them. {@link #run} then throws {@link FilesDeclined}. */
+    public MarkChange offering(StateImport found) {
+        filesAreOffered = true;
+        return from(found);
+    }
+
     /** These steps are shown when the operator is told to stop the old signer. */
     public MarkChange showing(String steps) {
         nodeSteps = Optional.of(steps);
@@ -98,8 +107,18 @@ public final class MarkChange {
     public EnrolmentReport run(PlanRequest request) {
         // A script is only warned of a halt.
         return new PlanLoop(new Session(), connection.poller())
-                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT)
-                        .trusting(EnvironmentAuthorities.of(System.getenv())));
+                .run(trusting(request).statingIf(System.console() == null, Statement.ACCEPT_HALT));
+    }
+
+    /** Whether the plan's first question would be this one. Prints nothing, and changes nothing. */
+    public boolean wouldAsk(PlanRequest request, Statement statement) {
+        PlanReport.Question question =
+                connection.call(AdminRoute.PLAN, trusting(request), PLAN).question();
+        return question != null && question.statement().equals(statement.name());
+    }
+
+    private static PlanRequest trusting(PlanRequest request) {
+        return request.trusting(EnvironmentAuthorities.of(System.getenv()));
     }
 
     /**
@@ -194,29 +213,38 @@ public final class MarkChange {
         }
     }
 
-    private String askWhetherStopped(PlanReport plan) {
+    private String askWhetherStopped() {
         TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
         Console console = question.console();
         nodeSteps.ifPresent(steps -> console.printf("%s%n", steps));
         files.flatMap(StateImport::takeDescription)
-                .ifPresent(file -> console.printf(
-                        "%s, says %s.%nThat must be the key's last signature, so never use an earlier copy or a backup.%n",
-                        file, Text.mark(plan.result().mark())));
+                .ifPresent(file -> console.printf("%s.%n%s%n", file, StateImport.ONLY_THE_LAST));
         console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
-        question.require(
-                Statement.STOPPED, "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
+        String prompt = "Type \"stopped\" if the old signer is permanently stopped"
+                + (filesAreOffered ? ", or press Enter to go on without that file: " : ": ");
+        if (!question.confirms(Statement.STOPPED, prompt)) {
+            throw filesAreOffered
+                    ? new FilesDeclined()
+                    : new CommandException(MessageCode.NOT_CONFIRMED, "the answer was not \"stopped\"");
+        }
         files.ifPresent(StateImport::requireUnchanged);
         return "";
     }
 
-    private Advice withOptions(boolean ofHalt) {
+    private Advice withOptions(PlanReport.Question question) {
+        Statement statement = Statement.valueOf(question.statement());
         boolean waits = command.arguments().contains("--chain-waits");
-        return Advice.of(
-                ofHalt ? "" : "Stop the old signer permanently. ",
-                waits ? "Check in a block explorer that the chain is halted. " : "",
-                "Then run: ",
-                command.withIf(!ofHalt, "--old-signer-stopped")
-                        .withIf(waits && !command.arguments().contains("--yes"), "--yes"));
+        boolean stopped = statement == Statement.HALTED_HEIGHT || statement == Statement.NEVER_SIGNED;
+        Remedy answering = command.withIf(!stopped, "--old-signer-stopped")
+                .withIf(waits && !command.arguments().contains("--yes"), "--yes");
+        String checks = (stopped ? "" : "Stop the old signer permanently. " + StopOrder.NODE_FIRST + " ")
+                + (waits ? "Check in a block explorer that the chain is halted. " : "");
+        return statement == Statement.NEVER_SIGNED
+                ? Advice.of(
+                        checks + "Give the state file that the old signer wrote last, if you have it. ",
+                        SigningTwice.beforeOverride(question.height()),
+                        answering.with("--ignore-rpc").asOptional())
+                : Advice.of(checks + "Then run: ", answering);
     }
 
     private static String askWhetherFileIsLost() {
@@ -224,8 +252,21 @@ public final class MarkChange {
         question.console()
                 .printf(
                         "RPC cannot confirm a mark without new blocks, so the safest evidence is the old signer's state file.%n");
-        return question.ask("Press Enter if you have that file. Type \"" + Statement.LOST
-                + "\" if there is none, to rely on the other validators' votes: ");
+        String prompt = "Press Enter if you have that file. Type \"" + Statement.LOST
+                + "\" if there is none, to rely on the other validators' votes: ";
+        return question.confirms(Statement.LOST, prompt) ? Statement.LOST : "";
+    }
+
+    private static String askWhetherNeverSigned(long height) {
+        TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, "--ignore-rpc");
+        question.console()
+                .printf(
+                        "The old signer may have voted at height %d before it stopped, and without RPC only its newest"
+                                + " state file shows that. If you have that file, press Enter.%n",
+                        height);
+        String prompt = "Type \"" + Statement.NEVER + "\" if you know that the key has never signed at height " + height
+                + " or above: ";
+        return question.confirms(Statement.NEVER, prompt) ? Statement.NEVER : "";
     }
 
     private static String askHaltedHeight(long height) {
@@ -265,12 +306,13 @@ public final class MarkChange {
         public String ask(PlanReport plan) {
             Statement statement = Statement.valueOf(plan.question().statement());
             if (System.console() == null && statement != Statement.WATCH_BLOCKS) {
-                return withoutTerminal(statement);
+                return withoutTerminal(plan.question());
             }
             return switch (statement) {
-                case OLD_SIGNER_STOPPED -> askWhetherStopped(plan);
+                case OLD_SIGNER_STOPPED -> askWhetherStopped();
                 case ALREADY_STOPPED -> askWhetherAlreadyStopped();
                 case NO_STATE_FILE -> askWhetherFileIsLost();
+                case NEVER_SIGNED -> askWhetherNeverSigned(plan.question().height());
                 case CHAIN_HEIGHT ->
                     earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
                             .ask("Look up the chain's height in a block explorer, and type it: "));
@@ -287,18 +329,25 @@ public final class MarkChange {
             };
         }
 
+        @Override
+        public void reject(String why) {
+            earlyHeight = Optional.empty();
+            say.accept("Not accepted: " + why + ". To end the command, press Enter.");
+        }
+
         /** Declines a question that only offers another way, and ends the command at any other question. */
-        private String withoutTerminal(Statement statement) {
+        private String withoutTerminal(PlanReport.Question question) {
+            Statement statement = Statement.valueOf(question.statement());
             if (statement == Statement.ALREADY_STOPPED || statement == Statement.NO_STATE_FILE) {
                 return "";
             }
-            boolean ofHalt = statement == Statement.HALTED_HEIGHT;
+            boolean ofHalt = statement == Statement.HALTED_HEIGHT || statement == Statement.NEVER_SIGNED;
             throw connection.explained(
                     new CommandException(
                             ofHalt ? MessageCode.HALT_NOT_CONFIRMED : MessageCode.NOT_CONFIRMED,
                             "cannot ask for confirmation: there is no terminal. A command can ask only if its input and"
                                     + " output are not redirected",
-                            scripted.map(Supplier::get).orElseGet(() -> withOptions(ofHalt))),
+                            scripted.map(Supplier::get).orElseGet(() -> withOptions(question))),
                     command);
         }
 
@@ -315,12 +364,13 @@ public final class MarkChange {
                 console.printf("The command will take %s as the chain's height.%n", typed);
                 typed = question.ask(prompt);
             }
-            if (typed.equals(Statement.STOPPED)) {
-                nodeSteps.ifPresent(steps -> console.printf(
-                        "Make sure that you have taken these steps, and start the node when the key is enrolled:%n%s%n",
-                        steps));
+            if (!question.confirms(Statement.STOPPED, prompt, typed)) {
+                return "";
             }
-            return typed;
+            nodeSteps.ifPresent(steps -> console.printf(
+                    "Make sure that you have taken these steps, and start the node when the key is enrolled:%n%s%n",
+                    steps));
+            return Statement.STOPPED;
         }
 
         @Override

@@ -8,7 +8,9 @@ import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.Poller;
+import io.raftkms.signer.operator.host.TerminalQuestion;
 import java.time.Duration;
+import java.util.Map;
 
 /** Carries out the member's plan: call, ask, submit, and repeat. It decides nothing about a mark. */
 final class PlanLoop {
@@ -17,6 +19,11 @@ final class PlanLoop {
 
     /** Longer than an election. */
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
+
+    /** The refusal of a wrong answer, by the name of each question that asks for a height. */
+    private static final Map<String, MessageCode> WRONG_HEIGHT = Map.of(
+            Statement.CHAIN_HEIGHT.name(), MessageCode.NOT_CONFIRMED,
+            Statement.HALTED_HEIGHT.name(), MessageCode.HALT_NOT_CONFIRMED);
 
     private final Dialog dialog;
     private final Poller poller;
@@ -27,6 +34,9 @@ final class PlanLoop {
 
         /** Returns what the operator has typed. */
         String ask(PlanReport plan);
+
+        /** Tells the operator why the last answer does not count. The question is then asked again. */
+        void reject(String why);
 
         /** Returns the result so far. */
         EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before);
@@ -97,18 +107,38 @@ final class PlanLoop {
     private Answered answered(PlanRequest first) {
         PlanRequest request = first;
         Poller.Wait wait = poller.start(PATIENCE);
+        PlanReport plan = dialog.plan(request);
         while (true) {
-            PlanReport plan = dialog.plan(request);
             if (plan.question() == null && plan.failure() == null) {
                 return new Answered(request, plan);
             }
             if (mayPass(plan) && wait.again()) {
-                continue;
-            }
-            if (plan.question() == null) {
+                plan = dialog.plan(request);
+            } else if (plan.question() == null) {
                 throw plan.failure().toException();
+            } else {
+                Answered next = answer(request, plan);
+                request = next.request();
+                plan = next.plan();
             }
-            request = request.answering(plan.question(), dialog.ask(plan));
+        }
+    }
+
+    /** Asks one question, and plans with the answer. Only the plan can tell that a height is mistyped. */
+    private Answered answer(PlanRequest request, PlanReport asking) {
+        MessageCode wrongHeight = WRONG_HEIGHT.get(asking.question().statement());
+        for (int attempt = 1; ; attempt++) {
+            String typed = dialog.ask(asking);
+            PlanRequest answered = request.answering(asking.question(), typed);
+            try {
+                return new Answered(answered, dialog.plan(answered));
+            } catch (CommandException refused) {
+                CommandException.Failure why = refused.failures().get(0);
+                if (why.code() != wrongHeight || typed.isEmpty() || attempt == TerminalQuestion.ATTEMPTS) {
+                    throw refused;
+                }
+                dialog.reject(why.detail());
+            }
         }
     }
 }

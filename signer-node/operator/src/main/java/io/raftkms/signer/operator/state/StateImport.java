@@ -36,6 +36,10 @@ import java.util.function.Function;
 
 /** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the planner has chosen. */
 public final class StateImport {
+    /** The condition under which a state file is evidence. Only the operator can know that it holds. */
+    public static final String ONLY_THE_LAST =
+            "The state file must have the key's last signature, so never use an earlier copy or a backup.";
+
     /** A move takes less than an hour. */
     private static final Duration OLD = Duration.ofDays(1);
 
@@ -128,7 +132,7 @@ public final class StateImport {
                     .ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
         }
         Optional<Duration> age = age(file.content());
-        description = Optional.of(described(plan.result(), file.path(), age));
+        description = Optional.of(described(file));
         return age.filter(time -> time.compareTo(OLD) > 0)
                 .map(time -> "warning: the last signature in the file is " + text(time)
                         + " old. If the key has signed since then, do not import the file. Instead, "
@@ -137,7 +141,7 @@ public final class StateImport {
 
     /** The description of the file that counts, unless the operator has already seen it. */
     public Optional<String> takeDescription() {
-        Optional<String> unseen = described ? Optional.empty() : description;
+        Optional<String> unseen = described ? Optional.empty() : description.or(() -> Optional.of(described(highest)));
         described = true;
         return unseen;
     }
@@ -168,9 +172,12 @@ public final class StateImport {
     }
 
     /** Describes the file's content, so that nobody imports yesterday's copy without noticing. */
-    private String described(EnrolmentReport report, Path file, Optional<Duration> age) {
-        return file + ": " + report.file() + ", "
-                + age.map(time -> "last signature " + text(time) + " ago").orElseGet(() -> changed(file));
+    private String described(GivenStateFile file) {
+        return file.path() + ": " + file.parse().kind() + ", "
+                + age(file.content())
+                        .map(time -> "last signature " + text(time) + " ago")
+                        .orElseGet(() -> changed(file.path()))
+                + ", says " + file.at();
     }
 
     /** For a file that does not say when its signer signed last. A copy can be younger than that. */

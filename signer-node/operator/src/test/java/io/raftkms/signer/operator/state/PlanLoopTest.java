@@ -20,6 +20,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member that answers from a script; its last plan is repeated. */
 class PlanLoopTest {
@@ -30,6 +32,8 @@ class PlanLoopTest {
 
     private final List<String> stages = new ArrayList<>();
     private Map<Integer, MessageCode> failingCalls = Map.of();
+    private final List<String> answers = new ArrayList<>();
+    private final List<String> accepted = new ArrayList<>();
     private int submitted;
     private long nanos;
 
@@ -96,6 +100,43 @@ class PlanLoopTest {
         assertThat(Duration.ofNanos(nanos)).isEqualTo(Duration.ofSeconds(3));
     }
 
+    @Test
+    void mistypedHeightIsAskedForAgain() {
+        answers.addAll(List.of("1OO", "1000", "100"));
+        PlanReport wrong = refusal(MessageCode.NOT_CONFIRMED);
+
+        assertThat(run(REQUEST, asking(Statement.CHAIN_HEIGHT), wrong, wrong, submit(1)))
+                .isEqualTo(RESULT);
+        assertThat(accepted).containsExactly("100");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HALTED_HEIGHT, '', HALT_NOT_CONFIRMED, 1",
+        "HALTED_HEIGHT, 7, HALT_NOT_CONFIRMED, 3",
+        "HALTED_HEIGHT, 7, MARK_BELOW_SIGNATURE, 1",
+        "NO_STATE_FILE, lost, NOT_CONFIRMED, 1"
+    })
+    void questionIsNotRepeatedAfterEnterOrAnotherRefusalOrForEver(
+            Statement question, String typed, MessageCode code, int asked) {
+        answers.addAll(Collections.nCopies(5, typed));
+
+        assertFails(code, asking(question), refusal(code));
+
+        assertThat(answers).hasSize(5 - asked);
+        assertThat(submitted).isZero();
+    }
+
+    private static PlanReport asking(Statement statement) {
+        PlanReport.Question question = new PlanReport.Question(statement.name(), 100);
+        return new PlanReport(List.of(), RESULT, null, null, false, question, List.of());
+    }
+
+    private static PlanReport refusal(MessageCode code) {
+        FailureReport why = FailureReport.of(new CommandException(code, "refused"));
+        return new PlanReport(List.of(), null, null, why, false, null, List.of());
+    }
+
     private void assertFails(MessageCode code, PlanReport... plans) {
         assertThatThrownBy(() -> run(REQUEST, plans))
                 .isInstanceOfSatisfying(
@@ -124,13 +165,24 @@ class PlanLoopTest {
             @Override
             public PlanReport plan(PlanRequest request) {
                 stages.add(request.stage());
-                return plans[Math.min(stages.size(), plans.length) - 1];
+                PlanReport plan = plans[Math.min(stages.size(), plans.length) - 1];
+                if (plan.failure() != null && !plan.waits()) {
+                    throw plan.failure().toException();
+                }
+                request.replies().values().forEach(reply -> accepted.add(reply.typed()));
+                return plan;
             }
 
             @Override
             public String ask(PlanReport plan) {
-                throw new UnsupportedOperationException("the script answers no question");
+                if (answers.isEmpty()) {
+                    throw new UnsupportedOperationException("the script has no further answer");
+                }
+                return answers.remove(0);
             }
+
+            @Override
+            public void reject(String why) {}
 
             @Override
             public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {

@@ -17,6 +17,7 @@ import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.program.TestEnvironment;
@@ -117,10 +118,25 @@ class HaltedChainCommandsTest {
                 "{\"height\":\"500\",\"round\":\"0\",\"step\":2,\"block_id\":null}");
         String takeOver = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped";
 
-        assertThat(runAsIs(22, takeOver)).contains("RK-2206", "--old-signer-stopped --state " + file);
+        assertThat(runAsIs(22, takeOver))
+                .contains("RK-2206", "500/0/precommit", "--old-signer-stopped --state " + file, "--height HEIGHT");
         runAsIs(0, takeOver + " --state " + file);
 
         assertThat(state().mark()).isEqualTo(new HeightRoundStep(500, 0, Step.PRECOMMIT));
+    }
+
+    @Test
+    void scriptNeedsAnOverrideBesideAStateFileThatIsNoEvidence() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
+        String takeOver = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped ";
+        runAsIs(0, takeOver + "--height 500");
+        String waits = takeOver + "--chain-waits --yes --state " + file;
+
+        assertThat(runAsIs(22, waits)).contains("RK-2518", SigningTwice.from(501), "--ignore-rpc");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
+
+        runAsIs(0, waits + " --ignore-rpc");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
     }
 
     @Test
