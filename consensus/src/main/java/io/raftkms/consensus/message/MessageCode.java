@@ -149,7 +149,7 @@ public enum MessageCode implements ProblemCode {
             ExitCode.CONFIGURATION,
             "state_hook not supported",
             "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the height only from its replicated ledger.",
-            "Remove state_hook. The takeover of the chain sets the minimum height."),
+            "Remove state_hook from the file that raftkms reads, but not from a file that tmkms may use again. The takeover of the chain sets the minimum height."),
     HOME_PATH_UNUSABLE(
             1021,
             ExitCode.CONFIGURATION,
@@ -1127,7 +1127,7 @@ public enum MessageCode implements ProblemCode {
             2506,
             ExitCode.REFUSED,
             "Export refused",
-            "The key is not enrolled, or was unsealed during the export.",
+            "The key is not enrolled, was unsealed during the export, or has a higher position in the state file of tmkms.",
             "Check the enrolled keys with `raftkms state show`."),
     EXPORT_NOT_CONFIRMED(
             2507,

@@ -133,8 +133,8 @@ public record ChainSettings(
     static final Key<Object> STATE_HOOK = Key.unsupported(
             "state_hook",
             MessageCode.STATE_HOOK_UNSUPPORTED,
-            "not supported: the last signed position always comes from the replicated ledger. Remove this setting."
-                    + " The takeover of the chain sets the minimum height");
+            "not supported: the last signed position always comes from the replicated ledger. Give raftkms a file"
+                    + " without this setting. The takeover of the chain sets the minimum height");
 
     static final Table TABLE = new Table(
             "[[chain]]",

@@ -48,6 +48,12 @@ public final class ConfigurationLocation {
         }
     }
 
+    /** Whether tmkms may read this file too. In a home that raftkms has created, tmkms.toml is only a link. */
+    public static boolean isSharedWithTmkms(Path file) {
+        return file.endsWith("tmkms.toml")
+                && !(Files.isSymbolicLink(file) && Files.exists(file.resolveSibling("raftkms.toml")));
+    }
+
     /** The configuration file of a home, if there is one. */
     public static Optional<Path> inHome(Path home) {
         return NAMES.stream().map(home::resolve).filter(Files::exists).findFirst();

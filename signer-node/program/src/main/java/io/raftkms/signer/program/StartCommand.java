@@ -18,8 +18,10 @@ import io.raftkms.signer.daemon.member.SpaceWait;
 import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
+import io.raftkms.signer.operator.config.ConfiguredFiles;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.KeyFaultException;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -111,6 +113,13 @@ public final class StartCommand extends BaseCommand {
                     log -> LogSetup.level(log, root.verbose()));
             started = true;
             return node;
+        } catch (MemberFaultException e) {
+            if (e.fault() == MessageCode.IDENTITY_MISSING
+                    && configuration.cluster().isEmpty()) {
+                throw new CommandException(
+                        List.of(new ConfiguredFiles(configuration, environment.clock()).withoutIdentity()));
+            }
+            throw e;
         } finally {
             if (!started) {
                 LogSetup.flush();

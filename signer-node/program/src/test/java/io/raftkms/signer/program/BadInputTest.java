@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -531,6 +532,23 @@ class BadInputTest {
                         "RK-1104",
                         11,
                         "directory does not exist"));
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.SECONDS)
+    void startAdvisesInitOnlyWhereNoMemberHasBeen(@TempDir Path home) throws IOException {
+        Home.write(home.resolve("tmkms.toml"), "[[chain]]\nid = \"c\"\n");
+        CommandRun early = CommandRun.at(NOW, home, "start");
+        assertThat(CommandRun.at(NOW, home, "init", home.toString()).exitCode()).isZero();
+        Files.delete(home.resolve("data/identity.json"));
+        CommandRun lost = CommandRun.at(NOW, home, "start");
+
+        assertThat(List.of(early, lost)).allSatisfy(run -> {
+            assertThat(run.exitCode()).isEqualTo(20);
+            assertThat(run.err()).startsWith("RK-2010 ");
+        });
+        assertThat(early.err()).endsWith("raftkms init " + home + "\n");
+        assertThat(lost.err()).doesNotContain("raftkms init");
     }
 
     @Test

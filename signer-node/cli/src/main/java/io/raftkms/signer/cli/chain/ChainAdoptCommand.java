@@ -91,8 +91,9 @@ final class ChainAdoptCommand extends ChangingCommand<ChainAdoption.Result> {
                 out.println(id + (dryRun() ? " would move into the cluster." : " is now in the cluster."));
             }
             if (one.tablesCanGo()) {
-                out.println("  " + (dryRun() ? "Afterwards you" : "You")
-                        + " can delete its [[chain]] and [[validator]] tables, and its id in chain_ids.");
+                out.println(
+                        "  " + (dryRun() ? "Afterwards you" : "You")
+                                + " can delete its [[chain]] and [[validator]] tables, and its id in chain_ids, unless tmkms may use the file again.");
             }
             one.keep().forEach(line -> out.println("  " + line));
         }

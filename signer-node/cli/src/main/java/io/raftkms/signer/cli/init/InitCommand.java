@@ -131,7 +131,8 @@ public final class InitCommand extends BaseCommand {
             }
         }
         if (made.newConfiguration()) {
-            steps.add("In " + file + ", check the chain id, and set addr to the node's priv_validator_laddr.");
+            steps.add("In " + file
+                    + ", check the chain id in each table, and set addr to the node's priv_validator_laddr.");
         }
         steps.add((made.newConfiguration() ? "Start the member" : "Stop and disable tmkms. Then start the member")
                 + ":\n  " + Remedy.run("start").at(file));
@@ -141,6 +142,10 @@ public final class InitCommand extends BaseCommand {
         if (made.signedBefore()) {
             steps.add("A member has signed in this home before, so never import an old state file. The status shows"
                     + " the command that enrolls the key:\n  "
+                    + Remedy.run("status").at(file));
+        } else if (made.newConfiguration() && chainId == null && networkNames.isEmpty()) {
+            // The operator has not chosen the chain id, and will probably change it.
+            steps.add("Take the chain over. The status shows the command for your chain id:\n  "
                     + Remedy.run("status").at(file));
         } else {
             configuration

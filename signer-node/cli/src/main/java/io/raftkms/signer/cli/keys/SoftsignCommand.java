@@ -183,7 +183,8 @@ public final class SoftsignCommand extends CommandGroup {
                     ? ", for [[providers.threshold]]; shred the original once the cluster signs and you have an offline"
                             + " backup: the whole key, or as many shares of one generation as the threshold, each in a"
                             + " different place"
-                    : format(key) + "; shred the original once raftkms signs and you have an offline backup";
+                    : format(key)
+                            + "; shred the original once raftkms signs, you have an offline backup, and no other signer will need the file";
             print("imported " + in + " into " + out + next, out, key);
             exposure.ifPresent(
                     sentence -> warn(sentence + "; other users may have copied the " + (share ? "share" : "key")));
@@ -270,7 +271,8 @@ public final class SoftsignCommand extends CommandGroup {
         void run() throws KeyFaultException {
             KeyFacts key = softsign().encrypt(in, out, Optional.ofNullable(passphraseFile), Passphrases::askOnTerminal);
             print(
-                    "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out,
+                    "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out
+                            + ", and no other signer will need the file",
                     out,
                     key);
         }

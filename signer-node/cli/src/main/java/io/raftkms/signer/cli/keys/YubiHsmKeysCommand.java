@@ -264,7 +264,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 out.println(
                         backup
                                 ? "check that this is your validator's address before a member uses the key"
-                                : "shred " + source + " once every member has the key and a backup exists");
+                                : "shred " + source
+                                        + " once every member has the key, a backup exists, and no other signer will need the file");
             });
             return 0;
         }

@@ -14,10 +14,12 @@ import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.cli.options.ExitOptions;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.marks.export.Bundle;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.SignedBundle;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.connection.TmkmsStateFiles;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Parameters;
                     + " another signer's state file."
         },
         exitCodeList = {
-            ExitHelp.OK + "the file is written",
+            ExitHelp.OK + "the file is written, or tmkms needs none because the chain was never taken over",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the output file exists or cannot be written",
@@ -99,7 +101,8 @@ final class StateExportCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        Configuration configuration = config.configuration();
+        ConfigurationReading.Valid read = config.load();
+        Configuration configuration = read.configuration();
         requireKnown(configuration);
         ExportFormat form = form();
         require(!exit.hasFiles() || form.readByOtherSigners(), "--state needs --final, and a format other than bundle");
@@ -108,8 +111,9 @@ final class StateExportCommand extends BaseCommand {
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             ExportRequest request =
                     new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, exit.acceptsUnconfirmed());
+            TmkmsStateFiles tmkms = new TmkmsStateFiles(read, environment.directory());
             Written written = new StateExport(
-                            connection, file, environment.random(), sameCommand(), this::confirm, this::say)
+                            connection, file, tmkms, environment.random(), sameCommand(), this::confirm, this::say)
                     .run(
                             request,
                             () -> exit.request(
@@ -177,6 +181,12 @@ final class StateExportCommand extends BaseCommand {
     }
 
     private static void print(Written report, PrintWriter to) {
+        if (report.file() == null) {
+            to.println(report.chainId() + " has not been taken over, so no file was written, and no key was sealed.");
+            to.println("tmkms continues with its own state file: do not replace that file. If you take the chain over"
+                    + " later, repeat this command before you start tmkms.");
+            return;
+        }
         to.println(report.file() + ": " + report.format() + " of chain " + report.chainId()
                 + (report.mark() == null ? "" : ", mark " + Text.mark(report.mark())));
         to.println(

@@ -12,6 +12,7 @@ import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.state.ExportFile;
@@ -154,6 +155,10 @@ public record ChainRemoval(
     }
 
     private String tables(Configuration file) {
+        if (ConfigurationLocation.isSharedWithTmkms(file.file())) {
+            return "Keep " + file.file() + " unchanged while tmkms may use it again. Otherwise, delete the tables of "
+                    + id + " there, and run: " + Remedy.run("reload").at(file.file());
+        }
         String tables = file.keysOf(id).size() > 1
                 ? "delete the [[validator]] tables of this key on " + id
                 : "delete the [[chain]] table with id = \"" + id + "\" and the [[validator]] tables with that chain_id";

@@ -1,20 +1,24 @@
 package io.raftkms.signer.operator.config;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Notice;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.homes.NoiseIdentities;
 import io.raftkms.signer.operator.homes.NoiseIdentities.Admission;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Text;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,7 +118,20 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
                 .map(one -> Finding.of(one.fault().code(), one.spot(), one.text()))
                 .toList();
         Report report = new Report(file.toString(), false, findings, List.of(), List.of(), List.of());
-        return new ConfigurationCheck(report, Problem.failures(file, problems), List.of());
+        return new ConfigurationCheck(report, failures(file, problems), List.of());
+    }
+
+    /** A change that suits raftkms, such as the removal of state_hook, can make a later start of tmkms unsafe. */
+    private static List<Failure> failures(Path file, List<Problem> problems) {
+        List<Failure> failures = Problem.failures(file, problems);
+        if (!ConfigurationLocation.isSharedWithTmkms(file) || !Files.isReadable(file)) {
+            return failures;
+        }
+        String inCopy = " If tmkms may use " + file + " again, leave that file unchanged. Copy it to "
+                + file.resolveSibling(HomeLayout.CONFIGURATION) + ", change the copy, and give the copy to raftkms.";
+        return failures.stream()
+                .map(one -> Failure.of(one.code(), one.detail(), Advice.of(one.adviceOrGeneral(), inCopy)))
+                .toList();
     }
 
     private static Report report(
@@ -162,7 +179,7 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
             return valid;
         }
         ConfigurationReading.Invalid invalid = (ConfigurationReading.Invalid) reading;
-        throw new CommandException(Problem.failures(file, invalid.problems()));
+        throw new CommandException(failures(file, invalid.problems()));
     }
 
     /** Notices about a valid file, in the order of the file, including where tmkms left its state. */

@@ -346,11 +346,13 @@ public final class ConfiguredFiles {
     boolean awaitsInit() {
         return configuration.cluster().isEmpty()
                 && Files.notExists(configuration.dataDirectory().resolve("identity.json"))
+                && Files.notExists(new DataDirectory(configuration.dataDirectory()).raft())
                 && Files.notExists(configuration.home().resolve(SignedHeights.FILE))
                 && Files.notExists(configuration.home().resolve(HomeLayout.CERTIFICATE));
     }
 
-    private Failure withoutIdentity() {
+    /** The fault of a single member's home that has no identity file. */
+    public Failure withoutIdentity() {
         return awaitsInit()
                 ? Failure.of(
                         MessageCode.IDENTITY_MISSING,
@@ -358,7 +360,7 @@ public final class ConfiguredFiles {
                         Advice.of(Remedy.local("init").with(configuration.home())))
                 : Failure.of(
                         MessageCode.IDENTITY_MISSING,
-                        configuration.dataDirectory() + " is missing or empty, but this home has belonged to a member",
+                        configuration.dataDirectory() + " has no identity file, but this home has belonged to a member",
                         "if data/ is on a volume that is not mounted, mount it. Otherwise follow"
                                 + " docs/recover.md#a-single-member");
     }

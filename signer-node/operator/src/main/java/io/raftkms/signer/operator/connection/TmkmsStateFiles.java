@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state files that tmkms may have left for the chains of a configuration. One of them may be an old copy, whose
@@ -61,9 +62,7 @@ public final class TmkmsStateFiles {
             return; // refused later, for its content
         }
         HeightRoundStep at = file.at().get();
-        read.tmkmsStates().stream()
-                .filter(state -> state.chainId().equals(chainId))
-                .flatMap(state -> found(state).stream())
+        filesOf(chainId)
                 .filter(other -> !other.is(given))
                 .filter(other ->
                         other.at().map(position -> position.compareTo(at) > 0).orElse(true))
@@ -88,10 +87,7 @@ public final class TmkmsStateFiles {
         if (!FirstMarks.of(read.configuration().home()).acceptsStateFilesOf(chainId)) {
             return List.of();
         }
-        List<FoundStateFile> files = read.tmkmsStates().stream()
-                .filter(state -> state.chainId().equals(chainId))
-                .flatMap(state -> found(state).stream())
-                .toList();
+        List<FoundStateFile> files = filesOf(chainId).toList();
         // A file that cannot be read may be the newest, and a file at height 0 may have replaced it.
         List<FoundStateFile> unusable = files.stream()
                 .filter(file -> file.at().filter(at -> at.height() > 0).isEmpty())
@@ -109,6 +105,16 @@ public final class TmkmsStateFiles {
         return files.stream().map(FoundStateFile::path).toList();
     }
 
+    /** A file of the chain whose position is above that of an exported state file. */
+    public Optional<Path> above(String chainId, byte[] export) {
+        HeightRoundStep position = FoundStateFile.of(current, export).at().orElseThrow();
+        return filesOf(chainId)
+                .filter(file ->
+                        file.at().filter(at -> at.compareTo(position) > 0).isPresent())
+                .map(FoundStateFile::path)
+                .findFirst();
+    }
+
     /** The end of a sentence about a state file that is lost or doubtful. */
     public static Advice withoutStateFile(Object chainId) {
         return Advice.of(
@@ -116,6 +122,12 @@ public final class TmkmsStateFiles {
                 Remedy.run("chain take-over")
                         .with(chainId, "--height", Placeholder.HEIGHT)
                         .asOptional());
+    }
+
+    private Stream<FoundStateFile> filesOf(String chainId) {
+        return read.tmkmsStates().stream()
+                .filter(state -> state.chainId().equals(chainId))
+                .flatMap(state -> found(state).stream());
     }
 
     private List<FoundStateFile> found(TmkmsState state) {
@@ -143,17 +155,18 @@ public final class TmkmsStateFiles {
         if (!state.named() && found.isEmpty()) {
             return Optional.empty();
         }
-        if (!FirstMarks.of(read.configuration().home()).acceptsStateFilesOf(state.chainId())) {
-            return Optional.of("the state of " + state.chainId() + " in " + state.file()
-                    + " is outdated, because the key has signed since then. Never import it. "
-                    + (state.named() ? "Remove state_file from [[chain]]" : "Delete the file"));
-        }
         String files = found.isEmpty()
                 ? "there is no "
                         + state.possiblePaths(read.configuration().home(), current).stream()
                                 .map(Path::toString)
                                 .collect(Collectors.joining(" and no "))
                 : found.stream().map(FoundStateFile::toString).collect(Collectors.joining(", and "));
+        if (!FirstMarks.of(read.configuration().home()).acceptsStateFilesOf(state.chainId())) {
+            // The key may be back with tmkms, which starts at height 0 without its file.
+            return Optional.of("raftkms never writes the state of tmkms: " + files + ". If raftkms has signed on "
+                    + state.chainId() + " since tmkms got its state, tmkms can double-sign: see"
+                    + " docs/replace-tmkms.md#go-back-to-tmkms");
+        }
         return Optional.of("raftkms reads the state of tmkms once, and never writes it: " + files
                 + ". When tmkms has stopped and this member runs, take the chain over:\n    "
                 + Remedy.run("chain take-over")

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -28,8 +29,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -82,6 +85,7 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
         existing.ifPresent(checkKept);
         List.of(HomeLayout.CA, HomeLayout.CERTIFICATE, HomeLayout.CERTIFICATE_KEY)
                 .forEach(file -> requireNeverAMember(home.resolve(file)));
+        requireOwnData(home);
         byte[] suffix = new byte[4];
         environment.random().nextBytes(suffix);
         String clusterId = ClusterSettings.PREFIX_OF_ONE + HexFormat.of().formatHex(suffix);
@@ -136,6 +140,24 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
                     MessageCode.FILE_EXISTS,
                     file + " already exists, but the member's identity file is missing. This member lost its data.",
                     DATA_LOST);
+        }
+    }
+
+    /** A node's data directory is reset, and replaced with snapshots. Either would erase what the key has signed. */
+    private static void requireOwnData(Path home) {
+        Path data = home.resolve(HomeLayout.DATA);
+        requireNeverAMember(new DataDirectory(data).raft());
+        boolean ofNode = Stream.iterate(data, Objects::nonNull, Path::getParent)
+                .anyMatch(path -> path.endsWith("data") && Files.exists(path.resolveSibling("config/genesis.json")));
+        // A new volume can have lost+found and hidden files.
+        String[] others = data.toFile().list((parent, name) -> !name.startsWith(".") && !name.equals("lost+found"));
+        if (ofNode || (others != null && others.length > 0)) {
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS,
+                    data + (ofNode ? " is part of a node's home" : " already has other files")
+                            + ", but a member needs a data directory of its own.",
+                    "Choose a new directory outside the node's home. To use a tmkms.toml, first copy it there, and make"
+                            + " the paths in the copy absolute.");
         }
     }
 

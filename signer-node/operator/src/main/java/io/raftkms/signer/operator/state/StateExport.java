@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.state;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -9,7 +10,10 @@ import io.raftkms.signer.admin.api.ExportReport;
 import io.raftkms.signer.admin.api.ExportRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.marks.export.ExportFormat;
+import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.connection.TmkmsStateFiles;
 import io.raftkms.signer.operator.text.Text;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -28,16 +32,17 @@ import org.jspecify.annotations.Nullable;
 public record StateExport(
         MemberConnection connection,
         ExportFile file,
+        TmkmsStateFiles tmkms,
         SecureRandom random,
         Remedy command,
         Runnable confirm,
         Consumer<String> say) {
-    /** The report, without the file's content. */
+    /** The report, without the file's content. File and key are null for a chain that was never taken over. */
     public record Written(
-            String file,
+            @Nullable String file,
             String format,
             String chainId,
-            String publicKey,
+            @Nullable String publicKey,
             LedgerReport.@Nullable Mark mark,
             boolean sealed,
             boolean already,
@@ -45,7 +50,18 @@ public record StateExport(
 
     /** @param exit the dry run for a state file. It is called again after the question, and reads the other signers' files each time */
     public Written run(ExportRequest request, Supplier<ExitRequest> exit) {
-        Optional<ExitReport> planned = file.format().readByOtherSigners() ? plan(exit.get()) : Optional.empty();
+        Optional<ExitReport> planned;
+        try {
+            planned = file.format().readByOtherSigners() ? plan(exit.get()) : Optional.empty();
+        } catch (CommandException refused) {
+            if (refused.failures().get(0).code() != MessageCode.EXPORT_REFUSED || !isStillWithTmkms(exit.get())) {
+                throw refused;
+            }
+            // A copy of the state of tmkms could replace a newer one, and a file from earlier must not pass for the
+            // result.
+            file.check(false);
+            return new Written(null, request.format(), request.chainId(), null, null, false, false, null);
+        }
         if (planned.isEmpty()) {
             return export(request);
         }
@@ -56,6 +72,9 @@ public record StateExport(
         }
         confirm.run();
         ExitReport left = connection.onLeader(AdminRoute.EXIT, exit.get().forReal(), command);
+        if (file.format() == ExportFormat.TMKMS && !request.acceptUnconfirmed()) {
+            requireNotBelowTmkms(request.chainId(), left);
+        }
         file.write(left, random);
         String note = left.warnings().isEmpty() ? null : String.join("; ", left.warnings());
         return new Written(
@@ -67,6 +86,29 @@ public record StateExport(
                 true,
                 left.already(),
                 note);
+    }
+
+    /** A home that has lost its data has no key in its ledger either, but remembers that it has signed. */
+    private boolean isStillWithTmkms(ExitRequest exit) {
+        return file.format() == ExportFormat.TMKMS
+                && exit.files().isEmpty()
+                && connection.ledger().keys().stream()
+                        .noneMatch(key -> key.chainId().equals(exit.chainId()))
+                && FirstMarks.of(connection.configuration().home()).acceptsStateFilesOf(exit.chainId());
+    }
+
+    /** The export replaces the state file of tmkms, which is higher if tmkms has signed since an earlier export. */
+    private void requireNotBelowTmkms(String chainId, ExitReport left) {
+        tmkms.above(chainId, left.content()).ifPresent(newer -> {
+            throw new CommandException(
+                    MessageCode.EXPORT_REFUSED,
+                    newer + " is above the state of this cluster; the key is sealed, and no file was written",
+                    Advice.of(
+                            "Keep that file for tmkms. If you need an export, stop tmkms, and include its file: ",
+                            command.with("--state", newer)
+                                    .at(connection.configuration().file())
+                                    .asOptional()));
+        });
     }
 
     /** Empty if the member runs an older release. */

@@ -8,6 +8,7 @@ import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,21 @@ class ConfigCheckCommandTest {
         Files.move(home.resolve("tls"), home.resolve("gone"));
         Files.writeString(home.resolve("signed.json"), "{}");
         assertThat(CommandRun.in(home, "config", "check").err()).startsWith("RK-2010");
+    }
+
+    @Test
+    void settingThatOnlyTmkmsSupportsIsRemovedFromACopy() throws IOException {
+        String chain = "[[chain]]\nid = \"c\"\n";
+        Files.writeString(home.resolve("tmkms.toml"), chain + "state_hook = { cmd = [\"true\"] }\n");
+        Path copy = home.resolve("raftkms.toml");
+
+        for (CommandRun run : List.of(CommandRun.in(home, "config", "check"), CommandRun.in(home, "init", "."))) {
+            assertThat(run.exitCode()).isEqualTo(10);
+            assertThat(run.err()).contains("RK-1018", copy.toString());
+        }
+
+        Files.writeString(copy, chain);
+        assertThat(CommandRun.in(home, "init", ".").out()).contains("raftkms start -c " + copy);
     }
 
     @Test

@@ -16,8 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InitCommandTest {
     @TempDir
@@ -132,6 +135,43 @@ class InitCommandTest {
         assertThat(again.exitCode()).isEqualTo(22);
         assertThat(again.err()).startsWith("RK-2207 ").contains("raftkms.toml belongs to member ", " of cluster ");
         assertThat(directory.resolve("home/data/identity.json")).doesNotExist();
+    }
+
+    @Test
+    void printsATakeOverOnlyForAChainThatWasChosen() {
+        assertThat(CommandRun.in(directory, "init", "bare").out())
+                .contains("raftkms status -c " + directory.resolve("bare/raftkms.toml"))
+                .doesNotContain("take-over");
+        assertThat(CommandRun.in(directory, "init", "-n", "cosmoshub", "named").out())
+                .contains("chain take-over cosmoshub-4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gaia, gaia/config/genesis.json",
+        "gaia/data, gaia/config/genesis.json",
+        "gaia/data/kms, gaia/config/genesis.json",
+        "home, home/data/priv_validator_state.json",
+        "home, home/data/raft/log"
+    })
+    void refusesADataDirectoryThatIsNotItsOwn(String home, String file) throws Exception {
+        Files.createDirectories(directory.resolve(file).getParent());
+        Files.createFile(directory.resolve(file));
+
+        CommandRun run = CommandRun.in(directory, "init", home);
+
+        assertThat(run.exitCode()).isEqualTo(11);
+        assertThat(run.err()).startsWith("RK-1101 ");
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(files.filter(Files::isRegularFile)).containsExactly(directory.resolve(file));
+        }
+    }
+
+    @Test
+    void acceptsANewVolumeForItsData() throws Exception {
+        Files.createDirectories(directory.resolve("home/data/lost+found"));
+
+        assertThat(CommandRun.in(directory, "init", "home").exitCode()).isZero();
     }
 
     private static Configuration configuration(Path file) {

@@ -15,9 +15,11 @@ import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
+import io.raftkms.signer.marks.origin.SignedHeights;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,48 @@ class ChainExitTest {
                 + stateFile(30));
         assertThat(written("later.json").at()).isEqualTo(at(30));
         works("chain remove " + CHAIN + " --retire");
+    }
+
+    @Test
+    void goingBackToTmkmsNeverLowersItsStateFile() throws Exception {
+        Path live = directory.resolve("live.json");
+        scene.setOnChain("state_file = \"" + live + "\"");
+        Files.copy(stateFile(2), live);
+        String back = "state export --final --yes --format tmkms --chain-id " + CHAIN + " --out ";
+
+        // Never taken over: only a file from earlier stands in the way.
+        works(back + "final.json");
+        assertThat(directory.resolve("final.json")).doesNotExist();
+        assertThat(run(back + stateFile(1)).err()).startsWith(MessageCode.FILE_EXISTS.code());
+
+        scene.signing();
+        works(back + "final.json");
+        Files.move(directory.resolve("final.json"), live, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(written("live.json").at()).isEqualTo(at(3));
+        works(back + "same.json");
+
+        // tmkms has signed since.
+        Files.copy(stateFile(9), live, StandardCopyOption.REPLACE_EXISTING);
+        String refusal = run(back + "final.json").err();
+        assertThat(refusal).contains(MessageCode.EXPORT_REFUSED.code());
+        assertThat(directory.resolve("final.json")).doesNotExist();
+        scene.follow(refusal.strip());
+        assertThat(written("final.json").at()).isEqualTo(at(9));
+
+        Path shared = Files.copy(scene.file("a"), scene.file("a").resolveSibling("tmkms.toml"));
+        assertThat(scene.works("chain remove " + CHAIN + " --retire -c " + shared))
+                .contains("Keep " + shared);
+    }
+
+    @Test
+    void aHomeThatHasSignedAndLostItsLedgerDoesNotVouchForTheFileOfTmkms() throws Exception {
+        SignedHeights.Key lost = new SignedHeights.Key(CHAIN, "ab".repeat(32), 500, null);
+        new SignedHeights(1, "", List.of(lost), null, null)
+                .write(scene.file("a").getParent());
+
+        assertThat(run("state export --final --yes --format tmkms --out final.json --chain-id " + CHAIN)
+                        .err())
+                .startsWith(MessageCode.EXPORT_REFUSED.code());
     }
 
     @Test

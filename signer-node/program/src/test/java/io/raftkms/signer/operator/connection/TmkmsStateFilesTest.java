@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.marks.origin.SignedHeights;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -157,6 +158,23 @@ class TmkmsStateFilesTest {
         assertThat(imported(directory.resolve("none.json")).err())
                 .startsWith("RK-1102 ")
                 .contains("chain take-over hub");
+    }
+
+    /** The advice is the subject: without its file or its setting, tmkms starts at height 0. */
+    @ParameterizedTest
+    @ValueSource(strings = {RELATIVE, ""})
+    void fileThatTmkmsUsesAgainIsShownAndLeftAlone(String setting) throws IOException {
+        configure(setting);
+        Path live = state(etc.resolve(setting.isEmpty() ? "hub_priv_validator_state.json" : "state/hub.json"), 900);
+        new SignedHeights(1, "", List.of(new SignedHeights.Key("hub", "ab".repeat(32), 500, true)), null, null)
+                .write(etc);
+
+        assertThat(notices(etc))
+                .singleElement()
+                .asString()
+                .contains(live + " says 900/0/precommit")
+                .doesNotContainPattern("(?i)outdated|remove|delete");
+        assertThat(usable(etc)).isEmpty();
     }
 
     /** The superuser may search every directory, but nobody can follow a link to itself. */
