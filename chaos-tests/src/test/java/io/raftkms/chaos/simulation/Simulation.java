@@ -169,8 +169,8 @@ final class Simulation {
             case UNJAIL -> world.chain.jailed();
             case RESET -> world.chain.height() >= World.OLD_CHAIN_HEIGHT;
             case TAKE_OVER_NEW_CHAIN -> world.chain.highestSigned().isEmpty();
-            // Before the first block, the program reads no validators, so it cannot recognize a wrong key.
-            case TAKE_OVER_WRONG_KEY -> seenVoting && world.chain.height() > 0;
+            // The nodes of a chain that begins above height 1 list no validators before its first block.
+            case TAKE_OVER_WRONG_KEY -> seenVoting && (world.chain.height() > 0 || world.chain.openHeight() == 1);
             case TAKE_OVER_BESIDE_OLD_SIGNER -> seenVoting;
             case RAISE, RAISE_FOR_WAITING_CHAIN, PAUSE, GROW, RESTORE -> inCluster;
             case RESUME -> leader.is(KeyState::paused);

@@ -398,7 +398,7 @@ final class ChainFollower {
         state.polled(newest, isTip && signed >= newest);
         needsStandIn &= next < newest - 1 && !state.lags();
         boolean quiet = halt.isDue(signed);
-        if (isTip && next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
+        if (isTip && next >= newest && (quiet || validators.set().isEmpty())) {
             validators.followNewest(newest, check.addresses());
         }
         if (quiet) {

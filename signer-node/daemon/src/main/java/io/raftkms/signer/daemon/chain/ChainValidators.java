@@ -25,6 +25,9 @@ final class ChainValidators {
     private final ChainRpc rpc;
     private final LongSupplier nanoTime;
     private final RetryPause retry;
+    /** A chain that begins above height 1 lists no validators until its first block. That must not delay the next read. */
+    private final RetryPause retryBeforeFirstBlock;
+
     private Optional<ValidatorSet> set = Optional.empty();
     /** Of the height that a quiet chain is deciding. After a halt at a key switch, only this set has the new key. */
     private Optional<ValidatorSet> open = Optional.empty();
@@ -36,6 +39,7 @@ final class ChainValidators {
         this.rpc = rpc;
         this.nanoTime = nanoTime;
         this.retry = new RetryPause(nanoTime);
+        this.retryBeforeFirstBlock = new RetryPause(nanoTime);
     }
 
     /** The set at the last commit that was followed; empty if it could not be read. */
@@ -65,7 +69,8 @@ final class ChainValidators {
      * @param height 0 for the validators that are to make the chain's first block
      */
     void followNewest(long height, Collection<String> own) throws InterruptedException {
-        if (retry.isOver() && set.filter(known -> known.height() == height).isEmpty()) {
+        RetryPause pause = height == 0 ? retryBeforeFirstBlock : retry;
+        if (pause.isOver() && set.filter(known -> known.height() == height).isEmpty()) {
             try {
                 if (height == 0) {
                     set = Optional.of(rpc.nextValidators(0));
@@ -75,7 +80,7 @@ final class ChainValidators {
                     follow(rpc.commit(height), own);
                 }
             } catch (IOException unknown) {
-                retry.failed();
+                pause.failed();
             }
         }
     }

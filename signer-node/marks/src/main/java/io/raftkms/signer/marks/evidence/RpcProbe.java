@@ -192,7 +192,12 @@ public final class RpcProbe implements ChainProbe {
 
     @Override
     public Evidence<ValidatorSet> validators() {
-        return askTrusted(validators, rpc -> Optional.of(rpc.validators()));
+        return askTrusted(validators, rpc -> Optional.of(hasNoBlock(rpc) ? rpc.nextValidators(0) : rpc.validators()));
+    }
+
+    /** Fails for a node that is catching up, because its height says nothing about the chain. */
+    private boolean hasNoBlock(ChainRpc rpc) throws IOException, InterruptedException {
+        return status().found().orElseThrow().height() == 0 && rpc.current().height() == 0;
     }
 
     @Override
@@ -319,7 +324,7 @@ public final class RpcProbe implements ChainProbe {
     @Override
     public Evidence<Halt> halt() {
         return askTrusted(halt, rpc -> {
-            if (status().found().orElseThrow().height() == 0 && rpc.current().height() == 0) {
+            if (hasNoBlock(rpc)) {
                 // Only the consensus state shows at which height a chain begins.
                 return Optional.of(new Halt(HaltedChain.votesAbove(rpc, 0).height(), Optional.empty()));
             }
