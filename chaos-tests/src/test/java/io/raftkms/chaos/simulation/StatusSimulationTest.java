@@ -2,14 +2,21 @@ package io.raftkms.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Verdict;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -79,6 +87,31 @@ class StatusSimulationTest {
             assertThat(isCured(watched, open))
                     .as("after '%s': %s", problem.next(), watched.status())
                     .isTrue();
+        }
+    }
+
+    /** The nodes of a chain that begins above height 1 list no validators yet, so only the silence shows the key. */
+    @ParameterizedTest
+    @CsvSource({"1, NOT_IN_VALIDATOR_SET", "1000, MARK_UNCONFIRMED"})
+    void keyThatIsNoValidatorIsNamedBeforeTheFirstBlock(long first, ChainState state, @TempDir Path directory)
+            throws IOException {
+        try (Fixtures fixtures = new Fixtures(directory)) {
+            World world = new World(fixtures, Layout.ONE_NODE, 40, false, OptionalLong.of(first), new Random(SEED));
+            WatchedWorld watched = new WatchedWorld(world, 1);
+            world.leader.submit(new Command.Enrol(fixtures.key, new Enrolment.NewChain(first)));
+            world.chain.start();
+            world.chain.jail();
+            world.setHalted(true);
+            world.startNodes(World.Signer.CLUSTER, false);
+            watched.pass(10);
+
+            ChainStatus line = watched.report().chain(Fixtures.CHAIN).orElseThrow();
+            assertThat(world.chain.height()).isZero();
+            assertThat(line.chainState()).isEqualTo(state);
+            assertThat(line.next())
+                    .contains(ConsensusAddress.of(fixtures.key.publicKey()).hex());
+            assertThat(world.rpc.probe(fixtures.key, false).validators().found().isPresent())
+                    .isEqualTo(first == 1);
         }
     }
 

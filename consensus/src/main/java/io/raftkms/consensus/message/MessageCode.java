@@ -231,7 +231,8 @@ public enum MessageCode implements ProblemCode {
             "Key does not match the enrolled key",
             "The key in the file differs from the key that is enrolled for the chain. The member keeps running."
                     + " While another member has more usable keys, this member does not try to become leader.",
-            "Replace the key file with a file that contains the enrolled key, and run `raftkms reload`. To compare"
+            "If the enrolled key is your validator's, put its key file back, and run `raftkms reload`. If you"
+                    + " enrolled the wrong key, follow `raftkms status`. To compare"
                     + " public keys, use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
             1206,

@@ -144,6 +144,15 @@ record ChainEvidence(
         return held.stream().anyMatch(row -> row.publicKey().equals(key.publicKey()));
     }
 
+    /** Whether neither the ledger, nor a lost cluster, nor RPC shows that the key is a validator's. */
+    boolean mayBeWrong(KeyReport key, ClusterReport report) {
+        return WrongKey.isPossible(key)
+                && !report.isRecovered(id, key.address())
+                && observed.flatMap(chain -> chain.key(key.address()))
+                        .filter(seen -> Boolean.TRUE.equals(seen.inValidatorSet()) || seen.blocksSeen() > 0)
+                        .isEmpty();
+    }
+
     /** The keys that a member has, and the ledger does not. */
     List<Row> notEnrolled() {
         return held.stream().filter(row -> !isEnrolled(row, keys)).toList();

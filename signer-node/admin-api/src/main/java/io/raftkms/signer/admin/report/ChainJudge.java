@@ -322,7 +322,7 @@ final class ChainJudge {
 
     private ChainTrouble quiet() {
         ChainTrouble quiet = unconfirmed().orElseGet(() -> withVote(nodes.idle()));
-        return nodes.beforeGenesis().map(quiet::with).orElse(quiet);
+        return quiet.with(nodes.orWrongKey(nodes.beforeGenesis().orElse(quiet.why())));
     }
 
     /** Advice to keep a node as it is would otherwise forbid the cure of a broken node. */
@@ -400,7 +400,7 @@ final class ChainJudge {
                             ChainState.NOT_IN_VALIDATOR_SET,
                             first.map(ChainTrouble::canSign).orElse(true),
                             first.flatMap(ChainTrouble::reason),
-                            why);
+                            nodes.orWrongKey(why));
                 });
     }
 
@@ -534,6 +534,9 @@ final class ChainJudge {
     /** Without RPC, only a new request shows the height at which a halted chain waits. */
     private Advice unconfirmed(KeyReport key) {
         Advice next = requests.nextStep(key).unconfirmed();
+        if (next.remedies().isEmpty() && nodes.neverAskedFor().isPresent()) {
+            next = Advice.of("wait for the next blocks");
+        }
         return next.remedies().isEmpty()
                         && chain.observed().map(ChainObservation::halted).isEmpty()
                 ? Advice.of(next, ". " + NodeTroubles.IF_WAITING).then(chain.restartIfWaiting())

@@ -93,12 +93,14 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
     }
 
     private ChainTrouble missing() {
+        KeyReport key = chain.unsealed().get(0);
         Advice supply = chain.isDefined()
                 ? defined.push()
-                : Advice.of(
-                        "install key " + chain.unsealed().get(0).address()
-                                + " on every member, then run on each member: ",
-                        Remedy.run("reload").onEveryMember());
+                : !chain.notEnrolled().isEmpty() && chain.mayBeWrong(key, report)
+                        ? WrongKey.replaced(key, false)
+                        : Advice.of(
+                                "install key " + key.address() + " on every member, then run on each member: ",
+                                Remedy.run("reload").onEveryMember());
         return ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
                 "no reachable member has the key that is enrolled on chain " + chain.id(),

@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.admin.api.KeyReport;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /**
  * A key that is enrolled in the ledger but missing on a member, which could not sign with it as leader. Usually another
  * key lies where the enrolled one should be. In that case no advice may suggest enrolling that other key too.
+ * If the enrolled key has never signed, it may be the {@link WrongKey} itself.
  */
 public final class LackingKey {
     private LackingKey() {}
@@ -68,18 +70,24 @@ public final class LackingKey {
                 .filter(key -> ledger.key(key).isEmpty())
                 .map(key -> ConsensusPublicKey.brief(key.publicKey().hex()))
                 .collect(Collectors.joining(", "));
+        Optional<Advice> ifWrong = ledger.key(enrolled)
+                .map(KeyReport::of)
+                .filter(key -> WrongKey.isPossible(key)
+                        && own.stream().anyMatch(other -> other.chainId().equals(chain)))
+                .map(key -> WrongKey.replaced(key, false));
         if (strangers.isEmpty()) {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
-                    Advice.of("add the key's table under [providers] on this member and run ", Remedy.run("reload")));
+                    ifWrong.orElseGet(() -> Advice.of(
+                            "add the key's table under [providers] on this member and run ", Remedy.run("reload"))));
         }
         return Failure.of(
                 MessageCode.KEY_NOT_ENROLLED,
                 "this member's key for chain " + chain + " is " + strangers + ", but the enrolled key is " + shown,
-                Advice.of(
+                ifWrong.orElseGet(() -> Advice.of(
                         "install the enrolled key on this member (" + Remedy.named("softsign show")
                                 + " prints a file's public key) and" + " run ",
-                        Remedy.run("reload")));
+                        Remedy.run("reload"))));
     }
 }

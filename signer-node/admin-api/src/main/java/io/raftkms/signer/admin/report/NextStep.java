@@ -290,9 +290,9 @@ public record NextStep(
                 ? Advice.of("if the validator is jailed, send its unjail transaction. If the validator is inactive, it"
                                 + " needs more stake")
                         .then(Remedy.unjail(id()))
-                : Advice.of("this key has never signed here, so check that " + key.address() + " is your validator's"
-                                + " consensus address. If it is not, remove the chain, and add it with the right key. If it is,"
-                                + " signing begins when the validator joins the set")
+                : Advice.of(
+                                "if " + key.address()
+                                        + " is your validator's consensus address, signing begins when the validator joins the set")
                         .then(Remedy.unjail(id()).asOptional());
     }
 

@@ -249,6 +249,28 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                         : orHarmless(why.with(check)));
     }
 
+    /** The key that may be the wrong one, if no link has had a request for a vote. */
+    Optional<KeyReport> neverAskedFor() {
+        boolean asked = chain.lastSignedMs().isPresent()
+                || chain.links().stream().anyMatch(link -> link.asked().isPresent());
+        return chain.inUse().stream()
+                .filter(key -> !asked && chain.mayBeWrong(key, report))
+                .findFirst();
+    }
+
+    /** Adds a wrong key to the causes of a node's silence, until the node asks for a vote. */
+    Problem orWrongKey(Problem silence) {
+        return neverAskedFor()
+                .map(key -> silence.and(
+                        ". No request for a vote of key " + key.address() + " has been seen",
+                        Advice.of(
+                                silence.advice(),
+                                ". A node asks for no vote while it syncs, while its validator is jailed or inactive, or"
+                                        + " if the key is wrong: ",
+                                WrongKey.inUse(key, chain.isDefined()))))
+                .orElse(silence);
+    }
+
     /** Adds the causes of a silence that only another operator's node can prove, unless such a node is read. */
     Problem orHarmless(Problem silence) {
         if (chain.lastUnsigned().isPresent()

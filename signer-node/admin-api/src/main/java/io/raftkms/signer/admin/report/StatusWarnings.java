@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What is wrong on single members, relays or links, although the cluster may be healthy and its chains may sign.
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
  * contain {@code cannot sign} or {@code no key}. Keep these words for a member that lacks a key or a fitting share, and use
  * them for nothing else. Newer copies read {@link KeyGaps}.
  */
+@NullMarked
 final class StatusWarnings {
 
     private final ClusterReport report;
@@ -106,6 +109,12 @@ final class StatusWarnings {
             return ProblemKind.MEMBER_LACKS_KEY.seen(
                     cannot + "it lacks the enrolled key", new DefinedTroubles(report, chain).supply(List.of(member)));
         }
+        Optional<KeyReport> absent = needed(chain)
+                .filter(key -> !chain.isDefined() && !row(key).holders().contains(member))
+                .findFirst();
+        if (absent.isPresent()) {
+            return lacks(member, absent.get(), chain, cannot);
+        }
         return needed(chain).allMatch(key -> row(key).working().contains(member))
                 ? ProblemKind.MEMBER_LACKS_KEY.seen(
                         cannot + "it has no share that matches the other members' shares",
@@ -114,6 +123,18 @@ final class StatusWarnings {
                         cannot + "it lacks the enrolled key, or the key does not work",
                         "Test the key on that member: ",
                         Remedy.run("doctor").onMember(member).asOptional());
+    }
+
+    /** For a chain in the members' files. */
+    private Problem lacks(String member, KeyReport key, ChainEvidence chain, String cannot) {
+        boolean obsolete = !chain.isHeld(key)
+                && chain.hasSigned()
+                && report.answering().size() == report.members().size();
+        Advice next = chain.holders().contains(member) && chain.mayBeWrong(key, report)
+                ? WrongKey.replaced(key, obsolete)
+                : Advice.of("install that key on that member, and run there: ", Remedy.run("reload"));
+        return ProblemKind.MEMBER_LACKS_KEY.seen(
+                cannot + "it lacks the enrolled key " + key.address(), next.map(step -> step.onMember(member)));
     }
 
     private KeyTable.Row row(KeyReport key) {
@@ -201,7 +222,7 @@ final class StatusWarnings {
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
                 // A takeover often costs a proposal. Nothing is left to do once the mark is confirmed.
-                boolean confirmed = chain.keys().stream().allMatch(key -> key.unconfirmed() == null);
+                boolean confirmed = chain.inUse().stream().allMatch(key -> key.unconfirmed() == null);
                 if (proposal != null && !(proposal.reasonCode() == ReasonCode.UNCONFIRMED && confirmed)) {
                     unsigned("proposal", proposal, link, requests, warn);
                 }

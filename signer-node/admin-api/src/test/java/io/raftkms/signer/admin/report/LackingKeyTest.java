@@ -2,13 +2,19 @@ package io.raftkms.signer.admin.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -41,8 +47,22 @@ class LackingKeyTest {
                 .containsSubsequence(
                         "chain-1 is " + STRANGE.publicKey().hex(),
                         "enrolled key is " + ENROLLED.publicKey().hex());
-        assertThat(failure.toDo())
-                .hasValueSatisfying(text -> assertThat(text).contains("softsign show", "raftkms reload"));
+        assertThat(failure.toDo()).hasValueSatisfying(text -> assertThat(text).contains("--retire", "raftkms reload"));
+    }
+
+    @Test
+    void keyWhoseSignatureIsKnownIsNeverToBeRetired() {
+        HeightRoundStep at = new HeightRoundStep(7, 0, Step.PREVOTE);
+        ByteString vote =
+                new CanonicalVote(Step.PREVOTE.messageType(), 7, 0, BlockId.NIL, Instant.EPOCH, "chain-1").signBytes();
+        member.commit(new Command.Enrol(ENROLLED, new Enrolment.Floor(at, Optional.of(vote))));
+
+        assertThat(LackingKey.first(member.ledger(), List.of(STRANGE))
+                        .orElseThrow()
+                        .toDo())
+                .hasValueSatisfying(text -> assertThat(text)
+                        .contains("softsign show", "raftkms reload")
+                        .doesNotContain("--retire"));
     }
 
     @Test

@@ -42,6 +42,7 @@ final class ReportSketch {
     List<ProblemReport> problems = List.of();
     Map<String, Miss> missed;
     boolean defined = true;
+    boolean inFile;
     boolean removed;
 
     /** The ledger's entry for the key. */
@@ -149,7 +150,7 @@ final class ReportSketch {
         MemberFacts facts = new MemberFacts(
                 "0.1.0",
                 leads ? links : List.of(),
-                defined && !withoutKey.contains(name) ? held : List.of(),
+                (defined || inFile) && !withoutKey.contains(name) ? held : List.of(),
                 null,
                 new MemberPlaceBuilder().appliedIndex(57).entryVersion(5).build(),
                 null,

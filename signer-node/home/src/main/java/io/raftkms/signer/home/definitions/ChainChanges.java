@@ -57,7 +57,7 @@ public final class ChainChanges {
                             "This command cannot change a chain's key. If the key was rotated, give the new key, or"
                                     + " export the file again. For a second validator on this chain, use a second"
                                     + " cluster, or put both keys in raftkms.toml; see " + SECOND_VALIDATOR
-                                    + ". Remove the chain only if its key is wrong and has never been taken over."
+                                    + ". Remove the chain only if its key is wrong and has never signed."
                                     + " To change the key of an active chain, see: ",
                             Remedy.local("chain rotate").with("--help").asOptional()));
         }

@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.HandedOverMarks;
+import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.marks.export.ExportFormat;
@@ -91,7 +92,8 @@ public record ChainRemoval(
         boolean gone = chain.filter(ChainDefinition::removed).isPresent()
                 && enrolled.stream().allMatch(KeyHolders::isSealed);
         ExitRequest exit = request.exit().apply(key, need(request, gone));
-        confirm(send(exit));
+        ExitReport planned = send(exit);
+        confirm(planned);
         Removed removed = carryOut(chain, exit);
         if (removed.mark() != null && removed.state() == null && !ExitRequest.NOTHING.equals(request.need())) {
             run.say("Another signer's own state file may not be safe alone. Before such a signer starts, run: "
@@ -99,7 +101,17 @@ public record ChainRemoval(
                             .apply(Remedy.run("chain remove").with(id, "--state", Placeholder.STATE_FILE))
                             .at(connection.configuration().file()));
         }
-        return inFile ? removed.with(List.of(tables(connection.configuration()))) : removed;
+        return inFile && !isReplaced(planned.publicKey())
+                ? removed.with(List.of(tables(connection.configuration())))
+                : removed;
+    }
+
+    /** Whether the chain's tables belong to other keys, as after the correction of a wrong key. */
+    private boolean isReplaced(@Nullable String key) {
+        KeyTable held = run.connection().status().assessment().keys();
+        return key != null
+                && !held.rows(id).isEmpty()
+                && held.row(id, key).holders().isEmpty();
     }
 
     /** Present if the key is from a lost cluster, and neither the ledger nor a definition has it. */

@@ -333,7 +333,8 @@ final class FileChecks {
             String named = status.ready() ? status.verdict().cause() : status.cause();
             for (ProblemReport problem : status.assessment().problems()) {
                 if (!problem.cause().equals(named)) {
-                    findings.add(Finding.warn("cluster", problem.title(), problem.next()));
+                    findings.add(
+                            Finding.warn("cluster", problem.title(), next(status, problem.cause(), problem.next())));
                 }
             }
             // The problems cover the other keys of defined chains. For those, a sealed key can be as intended.
@@ -348,18 +349,35 @@ final class FileChecks {
             return findings;
         }
 
+        /** The status may advise the command that is running now. */
+        private static String next(ClusterReport status, String cause, String advice) {
+            boolean advisesThisRun = status.assessment().problems().stream()
+                    .filter(problem ->
+                            problem.cause().equals(cause) && problem.remedies().size() == 1)
+                    .map(problem -> problem.remedies().get(0))
+                    .anyMatch(step -> step.command().equals(List.of("doctor"))
+                            && (step.name() == null || step.name().equals(status.self())));
+            return advisesThisRun ? "see the other findings of this run, and read the member's log" : advice;
+        }
+
         private static Finding signing(ClusterReport status) {
             if (status.health().healthy() && status.chains().isEmpty()) {
                 return Finding.warn("cluster", "the cluster is healthy, but has no chain", NotReady.ADD_A_CHAIN);
             }
             if (!status.ready()) {
-                return Finding.fail("cluster", "the cluster cannot sign: " + status.cause(), status.next());
+                return Finding.fail(
+                        "cluster",
+                        "the cluster cannot sign: " + status.cause(),
+                        next(status, status.cause(), status.next()));
             }
             SigningVerdict verdict = status.verdict();
             String runs = "member " + status.self() + " is running, and the cluster is ready to sign";
             return verdict.signing()
                     ? Finding.pass("cluster", runs)
-                    : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
+                    : Finding.warn(
+                            "cluster",
+                            runs + ", but " + verdict.cause(),
+                            next(status, verdict.cause(), verdict.next()));
         }
 
         private Finding compare(KeyId own, ClusterReport status, FirstMarks marks) {

@@ -273,6 +273,24 @@ class DoctorCommandTest {
     }
 
     @Test
+    void doesNotAdviseItself() throws IOException {
+        ClusterReport ready = SampleStatus.ready(publicKey(), "admitted");
+        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+                .keys(List.of(new MemberFacts.Key("chain-1", publicKey(), false)))
+                .build();
+        ClusterReport.Member a =
+                new ClusterReport.Member("a", "0a", "127.0.0.1:11900", "leader", true, 7L, null, facts, false);
+        ClusterReport status = new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), ready.keys(), List.of(), null, null);
+        assertThat(status.overview().problems())
+                .allMatch(problem -> problem.next().contains("raftkms doctor"));
+
+        try (AdminAnswers member = running(status)) {
+            assertThat(doctor().out()).contains("cannot sign for chain").doesNotContain("raftkms doctor");
+        }
+    }
+
+    @Test
     void healthyClusterWithoutAChainIsAWarning() throws IOException {
         try (AdminAnswers member = running(withoutChains("a", "no key is configured"))) {
             assertThat(doctor().out())

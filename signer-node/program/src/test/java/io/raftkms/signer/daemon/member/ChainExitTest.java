@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
+import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.MessageCode;
@@ -14,6 +15,7 @@ import io.raftkms.signer.admin.api.DefineChainRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.HandedOverMarks;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.marks.origin.SignedHeights;
 import java.io.IOException;
@@ -109,6 +111,28 @@ class ChainExitTest {
         assertThat(run("state export --final --yes --format tmkms --out final.json --chain-id " + CHAIN)
                         .err())
                 .startsWith(MessageCode.EXPORT_REFUSED.code());
+    }
+
+    @Test
+    void wrongKeyIsRetiredAsAdvisedAfterASecondTakeover() throws Exception {
+        scene.works("softsign keygen " + scene.file("a").resolveSibling("wrong.key"));
+        String withRightKey = Files.readString(scene.file("a"));
+        scene.edit(text -> text.replaceFirst("(?m)^path = .*$", "path = 'wrong.key'"));
+        scene.reload();
+        works("chain take-over " + CHAIN + " --old-signer-stopped --no-wait --state " + stateFile(20));
+        scene.edit(text -> withRightKey);
+        scene.reload();
+        works("chain take-over " + CHAIN + " --new-chain --no-wait");
+        scene.startNode();
+        assertThat(scene.votes(1, 3)).isTrue();
+
+        soon().until(() -> run("status").out().contains("--retire --yes"));
+        ProblemReport problem = scene.report("a").overview().problems().get(0);
+        assertThat(run("doctor").out()).doesNotContain("raftkms doctor");
+        String removed = scene.works(problem.remedies().get(0).line().substring("raftkms ".length()));
+
+        assertThat(removed).doesNotContain("[[chain]]");
+        soon().until(() -> run("status").exitCode() == 0);
     }
 
     @Test
