@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Stop signing for a chain: seal its key, write its final state to a file, and remove the chain from the"
                     + " cluster.",
+            "Stop the chain's nodes first. A node without a signer hangs instead of stopping.",
             "If another signer takes the key, give its state file with --state. For a chain in raftkms.toml, the command names the tables to delete.",
             "No key file is deleted. You can repeat the command at any time, also to write the state file again."
         },

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
             "Change a chain's settings on all members and relays, without a restart.",
             "Settings that you omit stay as they are. If you give --relay, your list replaces the"
                     + " chain's whole list of relays. The same applies to --validator and --rpc.",
+            "To change a node's signer address, stop that node first. A node without a signer hangs instead of stopping.",
             "--threshold turns the chain's whole key into shares while it signs, and --whole turns it back. All"
                     + " chains with that key change, and every member with keys must be running. Without --key, the"
                     + " command uses this member's copy of the whole key. Afterward, run `raftkms key delete` on"

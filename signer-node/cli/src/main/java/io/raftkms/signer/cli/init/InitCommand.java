@@ -134,8 +134,8 @@ public final class InitCommand extends BaseCommand {
             steps.add("In " + file
                     + ", check the chain id in each table, and set addr to the node's priv_validator_laddr.");
         }
-        steps.add((made.newConfiguration() ? "Start the member" : "Stop and disable tmkms. Then start the member")
-                + ":\n  " + Remedy.run("start").at(file));
+        String oldSigner = made.newConfiguration() ? "" : ". Leave tmkms running until you are asked to stop it";
+        steps.add("Start the member" + oldSigner + ":\n  " + Remedy.run("start").at(file));
         if (made.newConfiguration()) {
             steps.add("Set priv_validator_laddr in the node's config.toml, and restart the node.");
         }

@@ -331,7 +331,8 @@ public record ChainAddition(
             boolean needsState =
                     !chain.stateFiles().isEmpty() && known.resolve(wanted).rpc().isEmpty();
             if (needsState) {
-                notes.add("Stop the old signer before the takeover reads its state file. Never use an earlier copy.");
+                notes.add("Before the takeover reads the state file, stop the node, and then the old signer."
+                        + " Never use an earlier copy.");
             }
             next = commandLine.apply(
                     Remedy.run("chain take-over").with(wanted.id()).withIf(needsState, "--state", chain.stateFiles()));

@@ -112,7 +112,8 @@ final class HorcruxChains implements OldSigner {
                     + " place. Without a backup, the key is lost if too few members remain.");
             notes.add("Keep Horcrux running until `"
                     + Remedy.local("chain show").with(id) + "` says that the threshold is verified.");
-            notes.add("If you take over with --state, stop Horcrux first, and give the state files of all cosigners.");
+            notes.add("If you take over with --state, first stop the node, and then Horcrux."
+                    + " Give the state files of all cosigners.");
         }
         if (!nodes.isEmpty()) {
             notes.add("This cosigner dials " + String.join(", ", nodes) + ".");

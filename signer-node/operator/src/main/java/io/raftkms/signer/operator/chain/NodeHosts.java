@@ -111,7 +111,7 @@ public final class NodeHosts {
                     "relay " + relay + " has the only working node of " + String.join(", ", depending)
                             + "; nothing was changed",
                     "Wait until another node has caught up and asks for votes, and run this command again. To retire"
-                            + " the host anyway, stop its relay first.");
+                            + " the host anyway, first stop its nodes, and then its relay.");
         }
         return change(
                 relay,

@@ -277,7 +277,7 @@ public record NewClusterReport(
         Path file = configuration(first);
         boolean relayed = plan.relay().isPresent();
         return List.of(
-                "Stop the validator node. If it uses a remote signer, stop that signer permanently.",
+                "Stop the validator node. If it uses a remote signer, then stop that signer permanently.",
                 KeyFileStep.of(network, plan.chainId()) + "\nIn the node's config.toml, set "
                         + network.signerSettingName() + "."
                         + (network.signerList().isPresent()
