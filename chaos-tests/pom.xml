@@ -133,6 +133,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-operator</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Short output, and the size of random searches. -->
     <dependency>
       <groupId>io.raftkms</groupId>
@@ -179,7 +190,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>test</includeScope>
-              <excludeArtifactIds>raftkms-consensus,raftkms-signing,raftkms-config,raftkms-admin-api,raftkms-marks,raftkms-daemon</excludeArtifactIds>
+              <excludeArtifactIds>raftkms-consensus,raftkms-signing,raftkms-config,raftkms-admin-api,raftkms-marks,raftkms-daemon,raftkms-operator</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -9,17 +9,24 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.RemedyAction;
 import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.marks.plan.Claim;
+import io.raftkms.signer.marks.plan.Claims;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.operator.chain.TakeOverOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -47,10 +54,13 @@ import org.jspecify.annotations.NullMarked;
  * <p>Three detours do not count, because the advice cannot foresee them. If the operator offers a state file that was reset, the
  * count begins again at its refusal. If the file is lost and a command finds a later vote of the key, the operator needs
  * one more step to vouch for that vote. Without a terminal and without RPC, a chain that has no block costs one more step,
- * because the printed {@code --height} cannot be 0.
+ * because the printed {@code --height} cannot be 0. The retirement of a wrong key does not count either.
+ *
+ * <p>The operator thinks about the key's last signatures only if a question or an advice asks for them. The exception is a
+ * signature that RPC cannot show, which the security model lists as a risk.
  *
  * <p>The dialog of {@code chain take-over} needs a member's socket and a terminal. So {@link #takeOver} repeats the order
- * in which that dialog runs the plans.
+ * in which that dialog runs the plans. Without a terminal, the operator gets the dialog's own advice.
  */
 @NullMarked
 final class AdviceTrial {
@@ -60,10 +70,20 @@ final class AdviceTrial {
     /** Enough for RPC to prove a halt. */
     private static final int LOOKS = 5;
 
+    private static final Set<Statement> SUSPECTED_HALT =
+            Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
+
+    /** Where a single member finds the state file of tmkms. */
+    private static final Path FOUND_FILE = Path.of("found.json");
+
     enum StateFileIs {
         RIGHT,
         RESET,
-        MISSING
+        MISSING,
+        /** The file is lost, and a backup lies in its place. The operator declines it when it is shown. */
+        OUTDATED,
+        /** The same, but the operator takes the backup for the newest file. */
+        OUTDATED_UNNOTICED
     }
 
     /** What has happened before the operator first reads the status. */
@@ -75,13 +95,21 @@ final class AdviceTrial {
         ENROLLED_BY_HAND,
         /** The takeover was interrupted after the enrollment. */
         TAKE_OVER_INTERRUPTED,
+        /** The takeover had {@code --new-chain} without {@code --initial-height}, before the chain's first block. */
+        NEW_CHAIN,
+        /** A single member has taken over with another node's key. The operator has now installed the right key. */
+        WRONG_KEY,
+        /** The same, and the operator has just run the takeover again. */
+        WRONG_KEY_REPEATED,
+        /** The key went back to the old signer, and the operator has just run the takeover again. */
+        RETURNED,
         PAUSED,
         RECOVERED
     }
 
     enum Outcome {
         SIGNS,
-        /** The key signs after an override that the advice printed, and whose condition was true. */
+        /** The key signs after an override whose condition the operator was asked for, and which was true. */
         SIGNS_BY_OVERRIDE,
         /**
          * The key has signed at the height where the chain waits, and neither a state file nor RPC shows that signature.
@@ -112,23 +140,25 @@ final class AdviceTrial {
             boolean hasBlocks,
             boolean othersAway,
             Start start,
-            boolean terminal,
             long seed) {
         static Setup of(long seed) {
             SplittableRandom random = new SplittableRandom(seed);
             int power = List.of(10, 50, 100).get(random.nextInt(3));
             Start start = Start.values()[random.nextInt(Start.values().length)];
+            // A sealed key cannot return to a chain that needs it without the other signer's file.
+            StateFileIs file = start == Start.RETURNED
+                    ? StateFileIs.RIGHT
+                    : StateFileIs.values()[random.nextInt(StateFileIs.values().length)];
             return new Setup(
-                    random.nextBoolean() ? 1 : 3,
+                    random.nextBoolean() || hadWrongKey(start) ? 1 : 3,
                     random.nextBoolean(),
                     random.nextBoolean(),
-                    StateFileIs.values()[random.nextInt(StateFileIs.values().length)],
+                    file,
                     power,
                     random.nextBoolean() ? 1 : 1000,
-                    random.nextInt(3) > 0,
-                    power < 100 && random.nextInt(5) == 0,
+                    start == Start.RETURNED || (start != Start.NEW_CHAIN && random.nextInt(3) > 0),
+                    power < 100 && start != Start.NEW_CHAIN && random.nextInt(5) == 0,
                     start,
-                    start == Start.RECOVERED || random.nextInt(4) > 0,
                     seed);
         }
     }
@@ -139,7 +169,12 @@ final class AdviceTrial {
     private final Operator operator;
     private final Random random;
     private final List<String> steps = new ArrayList<>();
-    private boolean overridden;
+    private final boolean beginsAtTerminal;
+    private byte[] backup;
+    /** The file that the running takeover uses. */
+    private Optional<Path> used = Optional.empty();
+
+    private boolean choseNewChain;
     private boolean fileRefused;
     private boolean terminal = true;
     /** The number of steps that do not count. */
@@ -147,8 +182,10 @@ final class AdviceTrial {
     /** The advice whose condition the operator could not confirm. */
     private Advice declined = Advice.NONE;
 
-    AdviceTrial(Fixtures fixtures, Setup setup) throws IOException {
+    AdviceTrial(Fixtures fixtures, Setup setup, boolean beginsAtTerminal) throws IOException {
         this.setup = setup;
+        this.beginsAtTerminal = beginsAtTerminal;
+        backup = fixtures.emptyFile;
         random = new Random(new SplittableRandom(~setup.seed()).nextLong());
         Layout layout = setup.relay() ? Layout.ONE_NODE : Layout.direct(1, 1);
         world = new World(fixtures, layout, setup.power(), false, OptionalLong.of(setup.initialHeight()), random);
@@ -163,10 +200,22 @@ final class AdviceTrial {
         return steps.size();
     }
 
+    /**
+     * Whether both trials gave their plans the same facts. The old signer may have stopped at another vote, and the operator
+     * may have chosen {@code --new-chain} among the printed alternatives.
+     */
+    boolean hadSameFacts(AdviceTrial other) {
+        return World.positionOf(world.file()).equals(World.positionOf(other.world.file()))
+                && choseNewChain == other.choseNewChain;
+    }
+
     /** @throws Violation if the advice fails */
     Outcome run() {
         prepare();
         world.note("the operator begins: " + world.describe());
+        if (setup.start() == Start.RETURNED || setup.start() == Start.WRONG_KEY_REPEATED) {
+            follow(Advice.of(Remedy.run("chain take-over").with(Fixtures.CHAIN)), false);
+        }
         int idleLooks = 0;
         while (!signsSoon()) {
             ChainStatus line = watched.report().chain(Fixtures.CHAIN).orElseThrow();
@@ -191,24 +240,49 @@ final class AdviceTrial {
             }
         }
         Violation.require(!world.signedTwice, "nothing is signed twice");
-        return overridden ? Outcome.SIGNS_BY_OVERRIDE : Outcome.SIGNS;
+        if (hadWrongKey(setup.start())) {
+            followToOk();
+        }
+        return operator.usedOverride ? Outcome.SIGNS_BY_OVERRIDE : Outcome.SIGNS;
+    }
+
+    private static boolean hadWrongKey(Start start) {
+        return start == Start.WRONG_KEY || start == Start.WRONG_KEY_REPEATED;
+    }
+
+    private void followToOk() {
+        for (int look = 0; look < LOOKS && !watched.status().problems().isEmpty(); look++) {
+            ProblemReport worst = watched.status().problems().get(0);
+            world.note("status: " + worst.cause() + ": " + worst.next());
+            follow(RemedyReport.advice(worst.next(), worst.remedies()), true);
+            watched.pass(SECONDS_BETWEEN_LOOKS);
+        }
+        Violation.require(watched.status().problems().isEmpty(), "the advice leads to OK");
     }
 
     private void prepare() {
-        boolean signedHere = setup.start() == Start.PAUSED || setup.start() == Start.RECOVERED;
+        boolean signedHere =
+                Set.of(Start.RETURNED, Start.PAUSED, Start.RECOVERED).contains(setup.start());
         if (signedHere) {
             world.leader.submit(new Command.Enrol(world.fixtures.key, new Enrolment.NewChain(setup.initialHeight())));
             world.fileMayRun = false;
         }
         world.chain.start();
-        LedgerState backup = world.leader.ledger;
+        LedgerState bundle = world.leader.ledger;
         if (setup.hasBlocks()) {
             world.startNodes(signedHere ? World.Signer.CLUSTER : World.Signer.FILE, false);
             while (world.chain.height() < setup.initialHeight() + 3) {
                 watched.pass(1);
             }
-            backup = world.leader.ledger;
+            // A backup from the last block would be evidence, which is a listed risk.
+            backup = world.files.stream()
+                    .filter(file -> World.positionOf(file).height() <= setup.initialHeight() + 1)
+                    .reduce(backup, (earlier, later) -> later);
+            bundle = world.leader.ledger;
             world.run(random.nextInt(12));
+        }
+        if (setup.start() == Start.RETURNED) {
+            goBack();
         }
         world.setHalted(setup.othersAway());
         if (!setup.hasBlocks() && setup.othersAway()) {
@@ -217,8 +291,14 @@ final class AdviceTrial {
         }
         operator.sitAt(true, this::hasFile, this::heeds);
         switch (setup.start()) {
-            case OLD_SIGNER_RUNS -> {}
+            case OLD_SIGNER_RUNS, RETURNED -> {}
+            case NEW_CHAIN -> plan(new Claim.FirstMark(new Enrolment.NewChain(1)), Set.of());
             case NODE_SWITCHED -> restartNode();
+            case WRONG_KEY, WRONG_KEY_REPEATED -> {
+                world.leader.submit(new Command.Enrol(
+                        world.fixtures.wrongKey, Claims.floor(HeightRoundStep.endOf(setup.initialHeight()))));
+                restartNode();
+            }
             case ENROLLED_BY_HAND -> {
                 restartNode();
                 watched.pass(2);
@@ -230,17 +310,28 @@ final class AdviceTrial {
                 }
                 world.nodes.resolveRefusals();
             }
-            case TAKE_OVER_INTERRUPTED -> enrol(Remedy.run("chain take-over"), filesOfTmkms());
+            case TAKE_OVER_INTERRUPTED -> enrol(Remedy.run("chain take-over"));
             case PAUSED -> operator.pause();
             case RECOVERED -> {
-                new Exits(world, operator).lose(backup);
+                new Exits(world, operator).lose(bundle);
                 watched.changeLeader();
             }
         }
-        if (world.leader.state().isPresent() || signedHere) {
+        if (setup.start() != Start.RETURNED && (world.leader.state().isPresent() || signedHere)) {
             startNode();
         }
-        sitAt(setup.terminal());
+        operator.usedOverride = false;
+        sitAt(beginsAtTerminal);
+    }
+
+    private void goBack() {
+        Violation.require(new Exits(world, operator).remove(Optional.empty(), false), "the key can go back");
+        long left = world.chain.height();
+        world.startNodes(World.Signer.FILE, false);
+        for (int second = 0; second < SECONDS_BETWEEN_LOOKS && world.chain.height() < left + 3; second++) {
+            watched.pass(1);
+        }
+        world.run(random.nextInt(12));
     }
 
     private void sitAt(boolean hasTerminal) {
@@ -250,7 +341,7 @@ final class AdviceTrial {
 
     /** The operator learns only from a command that a file is at height 0. */
     private boolean trustsFile() {
-        return setup.file() != StateFileIs.MISSING && !fileRefused;
+        return (setup.file() == StateFileIs.RIGHT || setup.file() == StateFileIs.RESET) && !fileRefused;
     }
 
     private boolean heeds(Advice warning) {
@@ -292,6 +383,9 @@ final class AdviceTrial {
      * @return false if the operator can do nothing
      */
     private boolean follow(Advice advice, boolean alternatives) {
+        if (retiresWrongKey(advice)) {
+            return true;
+        }
         // The commands that need the old signer stopped stop it themselves.
         List<Remedy> offered = advice.remedies().stream()
                 .filter(remedy -> remedy.action() != RemedyAction.STOP_OTHER_SIGNER)
@@ -322,6 +416,7 @@ final class AdviceTrial {
                         && next.get().sentence().contains('"' + Statement.LOST + '"')) {
                     // Only a terminal takes that answer, as the advice says.
                     sitAt(true);
+                    steps.replaceAll(earlier -> earlier + ", without a terminal");
                     follow(Advice.of(Remedy.run("chain take-over").with(Fixtures.CHAIN)), false);
                 }
                 break;
@@ -330,11 +425,29 @@ final class AdviceTrial {
         return true;
     }
 
+    /** The operator compares the addresses, as the advice says, and finds that they differ. */
+    private boolean retiresWrongKey(Advice advice) {
+        KeyId wrong = world.fixtures.wrongKey;
+        List<String> retirement = List.of(wrong.publicKey().hex(), "--retire");
+        if (advice.remedies().stream().noneMatch(remedy -> remedy.arguments().containsAll(retirement))) {
+            return false;
+        }
+        Violation.require(
+                advice.sentence()
+                        .contains(ConsensusAddress.of(wrong.publicKey()).hex()),
+                "the wrong key is named");
+        Violation.require(!world.leader.ledger.key(wrong).orElseThrow().sealed(), "a key is retired only once");
+        world.note("> retire the wrong key");
+        world.leader.submit(new Command.Seal(wrong));
+        return true;
+    }
+
     /** Whether the operator has what the placeholders stand for, and the statements of the options are true. */
     private boolean isPossible(Remedy remedy, Advice advice) {
         List<String> arguments = remedy.arguments();
         boolean withFile = remedy.placeholders().contains(Placeholder.STATE_FILE);
         if ((withFile && !trustsFile())
+                || (arguments.contains(FOUND_FILE.toString()) && setup.file() == StateFileIs.OUTDATED)
                 || remedy.placeholders().contains(Placeholder.URL)
                 || !Set.of("chain take-over", "state raise", "state recover", "state init", "resume", "")
                         .contains(name(remedy))) {
@@ -344,7 +457,8 @@ final class AdviceTrial {
             return world.chain.highestSigned().isEmpty();
         }
         if (arguments.contains("--step")) {
-            return position(remedy).filter(world::isAboveAllSignatures).isPresent() && !world.halted;
+            return position(remedy).filter(world::isAboveAllSignatures).isPresent()
+                    && !(world.halted && arguments.contains("--chain-waits"));
         }
         if (offersInit(advice) && remedy.optional() && remedy.action() == RemedyAction.RUN && !withFile) {
             return name(remedy).equals("state init") ? isNeeded() && !trustsFile() : !isNeeded();
@@ -355,12 +469,15 @@ final class AdviceTrial {
         if (world.halted || !world.needsValidator) {
             return false;
         }
-        HeightRoundStep given =
-                withFile ? World.positionOf(world.file()) : position(remedy).orElse(HeightRoundStep.ZERO);
+        HeightRoundStep given = arguments.contains("--state")
+                ? World.positionOf(content(fileOf(remedy)))
+                : position(remedy).orElse(HeightRoundStep.ZERO);
+        boolean asked = advice.sentence().contains("never signed");
+        Violation.require(asked || !isOverride(remedy), "an override comes with its condition: " + advice.sentence());
         boolean isTrue = isOverride(remedy)
                 ? world.isAboveAllSignatures(
                         Collections.max(List.of(given, world.leader.mark(), operator.endOfNewest())))
-                : operator.mayStateChainWaits(given, false);
+                : (!asked && !setup.rpc()) || operator.mayStateChainWaits(given, false);
         declined = isTrue ? declined : advice;
         return isTrue;
     }
@@ -377,7 +494,7 @@ final class AdviceTrial {
             case RESTART_NODE, START_NODE -> restartNode();
 
             case RUN -> {
-                overridden |= isOverride(remedy);
+                choseNewChain |= remedy.arguments().contains("--new-chain");
                 return name(remedy).equals("chain take-over") ? takeOver(remedy) : command(remedy);
             }
             default -> throw new Violation("the simulation can follow " + remedy);
@@ -403,7 +520,7 @@ final class AdviceTrial {
             }
             return Optional.empty();
         }
-        return Optional.of(refusal(remedy, end));
+        return refusal(remedy, end);
     }
 
     /** The command waits for RPC, because a node can start only when the key is enrolled. */
@@ -423,24 +540,23 @@ final class AdviceTrial {
             sitAt(true);
         }
         if (position(remedy).filter(at -> at.height() == 0).isPresent()) {
-            // The usage error for --height 0 names the two options that can replace it.
+            // The usage error for --height 0 names the three ways that can replace it.
             exempt++;
             return Optional.of(Advice.of(
                     Remedy.run("chain take-over").with("--new-chain").asOptional(),
                     Remedy.run("chain take-over")
                             .with("--old-signer-stopped", "--state", Placeholder.STATE_FILE)
+                            .asOptional(),
+                    Remedy.run("chain take-over")
+                            .with(Fixtures.CHAIN, "--old-signer-stopped")
                             .asOptional()));
         }
-        boolean withFile = remedy.arguments().contains("--state")
-                || (!remedy.arguments().contains("--height")
-                        && !remedy.arguments().contains("--new-chain")
-                        && filesOfTmkms());
-        Plan end = enrol(remedy, withFile);
+        Plan end = enrol(remedy);
         if (end instanceof Plan.Ask && !terminal) {
-            return Optional.of(withoutTerminal(withFile, remedy.arguments().contains("--chain-waits")));
+            return Optional.of(withoutTerminal(remedy));
         }
         if (!(end instanceof Plan.Done)) {
-            return Optional.of(refusal(remedy, end));
+            return refusal(remedy, end);
         }
         if (remedy.arguments().contains("--chain-waits") || remedy.arguments().contains("--new-chain")) {
             restartNode();
@@ -448,32 +564,41 @@ final class AdviceTrial {
         }
         startNode();
         for (int look = 0; look < LOOKS && !signsSoon(); look++) {
-            if (seemsToWait() && world.leader.is(key -> key.doubt().isPresent() && !key.lacksStateFile())) {
-                return terminal
-                        ? open(remedy, withFile)
-                        : Optional.of(withoutTerminal(withFile, false))
-                                .filter(next ->
-                                        next.remedies().get(0).arguments().contains("--chain-waits"));
+            if (waitsAt().isPresent() && world.leader.is(key -> key.doubt().isPresent() && !key.lacksStateFile())) {
+                return open(remedy);
             }
         }
         return Optional.empty();
     }
 
-    private boolean filesOfTmkms() {
+    private boolean findsFile(Remedy remedy) {
         return world.chainInFile
-                && hasFile()
-                && world.leader
-                        .state()
-                        .map(key -> terminal && key.doubt().isPresent())
-                        .orElse(true);
+                && Collections.disjoint(remedy.arguments(), Set.of("--state", "--height", "--new-chain", "--yes"))
+                && world.leader.ledger.keys().isEmpty()
+                && World.positionOf(content(FOUND_FILE)).height() > 0;
     }
 
-    private Plan enrol(Remedy remedy, boolean withFile) {
+    private Plan enrol(Remedy remedy) {
         Set<Statement> stated = stated(remedy);
-        if (withFile || stated.contains(Statement.OLD_SIGNER_STOPPED)) {
+        if (findsFile(remedy) && !(terminal && setup.file() == StateFileIs.OUTDATED)) {
+            used = Optional.of(FOUND_FILE);
+            if (terminal) {
+                // The dialog reads the file again if the old signer has written it before the stop.
+                world.stopFileSigner();
+            }
+            Plan end = plan(files(), Set.of());
+            Remedy byHeight = Remedy.run("chain take-over").with(Fixtures.CHAIN);
+            if (Submissions.failure(end)
+                    .filter(why -> why.advice().remedies().contains(byHeight))
+                    .isEmpty()) {
+                return end;
+            }
+        }
+        used = value(remedy, "--state").map(Path::of);
+        if (used.isPresent() || stated.contains(Statement.OLD_SIGNER_STOPPED)) {
             world.stopFileSigner();
         }
-        if (withFile) {
+        if (used.isPresent()) {
             return plan(files(), stated);
         }
         if (remedy.arguments().contains("--new-chain")) {
@@ -489,37 +614,69 @@ final class AdviceTrial {
         return waits && end instanceof Plan.Done ? plan(new Claim.HigherMark(floor), stated(remedy)) : end;
     }
 
-    /** The dialog's question whether the chain waits. */
-    private Optional<Advice> open(Remedy remedy, boolean withFile) {
-        Remedy statement = Remedy.run("chain take-over").with("--chain-waits").withIf(withFile, Placeholder.STATE_FILE);
+    /** The dialog's question whether the chain waits. Any question about the key's past is the plan's. */
+    private Optional<Advice> open(Remedy remedy) {
+        Remedy statement = Remedy.run("chain take-over")
+                .with("--chain-waits")
+                .withIf(used.isPresent(), "--state", used.orElse(FOUND_FILE));
+        Optional<Failure> early = Submissions.failure(operator.firstPlan(intent(opening(), SUSPECTED_HALT)));
+        if (early.filter(why -> why.code() == MessageCode.WATCH_NOT_DONE).isPresent()) {
+            return early.map(Failure::advice);
+        }
+        if (!terminal && early.isEmpty()) {
+            return Optional.of(withoutTerminal(remedy));
+        }
         if (!isPossible(statement, Advice.of("If another signer has signed there, the key can double-sign."))) {
             return Optional.empty();
         }
-        Plan end = plan(
-                withFile ? files() : new Claim.HigherMark(Optional.empty()),
-                Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS));
+        Plan end = plan(opening(), SUSPECTED_HALT);
         if (!(end instanceof Plan.Done)) {
-            return Optional.of(refusal(remedy, end));
+            return refusal(remedy, end);
         }
         restartNode();
         return Optional.empty();
     }
 
+    private Claim opening() {
+        return used.isPresent() ? files() : new Claim.HigherMark(Optional.empty());
+    }
+
     /** The command that the dialog prints in place of its questions. Its text says when to omit {@code --chain-waits}. */
-    private Advice withoutTerminal(boolean withFile, boolean stated) {
-        Remedy command = Remedy.run("chain take-over")
-                .with(Fixtures.CHAIN, "--old-signer-stopped")
-                .with(withFile ? List.of("--state", Placeholder.STATE_FILE) : List.of("--height", Placeholder.HEIGHT));
-        Remedy waiting = command.with("--chain-waits", "--yes");
-        Advice condition = Advice.of("Omit --chain-waits unless the key has never signed at that height: ", waiting);
-        return (stated || seemsToWait()) && isPossible(waiting, condition) ? condition : Advice.of(command);
+    private Advice withoutTerminal(Remedy given) {
+        TakeOverOptions options = new TakeOverOptions(
+                null,
+                value(given, "--state").map(Path::of).stream().toList(),
+                Optional.empty(),
+                position(given).map(HeightRoundStep::height),
+                stated(given),
+                RpcAddresses.NONE,
+                Remedy.run("chain take-over").with(Fixtures.CHAIN),
+                (chain, key) -> {});
+        boolean rejected = waitsAt().isPresent()
+                && used.isPresent()
+                && operator.firstPlan(intent(opening(), SUSPECTED_HALT)) instanceof Plan.Ask ask
+                && ask.statement() == Statement.NEVER_SIGNED;
+        Advice printed = options.withoutQuestions(used.stream().toList(), waitsAt(), rejected);
+        boolean omits = printed.remedies().stream()
+                .noneMatch(remedy -> remedy.arguments().contains("--chain-waits") && isPossible(remedy, printed));
+        if (!omits) {
+            return printed;
+        }
+        // The command without that option changes nothing for a key that is enrolled.
+        return world.leader.is(key -> !key.sealed())
+                ? Advice.NONE
+                : options.withoutQuestions(used.stream().toList(), OptionalLong.empty(), false);
     }
 
-    private boolean seemsToWait() {
-        return watched.report().assessment().waitsAt(Fixtures.CHAIN).isPresent();
+    private OptionalLong waitsAt() {
+        return watched.report().assessment().waitsAt(Fixtures.CHAIN);
     }
 
-    private Advice refusal(Remedy printed, Plan end) {
+    private Optional<Advice> refusal(Remedy printed, Plan end) {
+        if (end instanceof Plan.Ask ask && ask.statement() == Statement.NEVER_SIGNED && terminal) {
+            declined = Advice.of("the question whether the key has never signed");
+            return Optional.empty();
+        }
         Failure why = Submissions.failure(end)
                 .orElseThrow(() -> new Violation("the operator can answer " + end + " of " + printed));
         if (why.code() == MessageCode.IMPORT_HEIGHT_ZERO) {
@@ -529,7 +686,7 @@ final class AdviceTrial {
             exempt++;
         }
         Violation.require(isNews(why), "the printer knew why " + printed + " is refused: " + why.detail());
-        return why.advice();
+        return Optional.of(why.advice());
     }
 
     /**
@@ -539,21 +696,30 @@ final class AdviceTrial {
     private boolean isNews(Failure why) {
         return switch (why.code()) {
             case MARK_BELOW_SIGNATURE, IMPORT_HEIGHT_ZERO -> true;
-            case WATCH_NOT_DONE -> setup.rpc() || (setup.start() == Start.RECOVERED && steps.size() == 1);
+            case WATCH_NOT_DONE ->
+                (setup.rpc() && !awaitsExportedLaunch()) || (setup.start() == Start.RECOVERED && steps.size() == 1);
             case TAKE_OVER_REFUSED, NOT_CONFIRMED ->
                 why.detail().equals(Operator.DECLINED)
+                        || (steps.size() == 1 && setup.start() == Start.RETURNED)
                         || (steps.size() == 1 && (trustsFile() || !terminal) && setup.rpc());
             default -> false;
         };
     }
 
+    /** No node lists the validators then, as the status can know. */
+    private boolean awaitsExportedLaunch() {
+        return setup.initialHeight() > 1 && world.chain.height() == 0;
+    }
+
+    private Intent intent(Claim claim, Set<Statement> stated) {
+        boolean takeOver = !(claim instanceof Claim.HigherMark);
+        return new Intent(world.fixtures.key, claim, takeOver, Stage.PREPARATION, stated, Map.of())
+                .statingIf(!terminal, Statement.ACCEPT_HALT);
+    }
+
     private Plan plan(Claim claim, Set<Statement> stated) {
-        boolean raises = claim instanceof Claim.HigherMark;
         LedgerState before = world.leader.ledger;
-        Plan end = operator.run(
-                raises ? "state raise" : "take-over",
-                new Intent(world.fixtures.key, claim, !raises, Stage.PREPARATION, stated, Map.of())
-                        .statingIf(!terminal, Statement.ACCEPT_HALT));
+        Plan end = operator.run(claim instanceof Claim.HigherMark ? "state raise" : "take-over", intent(claim, stated));
         if (!world.leader.ledger.equals(before)) {
             world.nodes.resolveRefusals();
         }
@@ -561,8 +727,19 @@ final class AdviceTrial {
     }
 
     private Claim files() {
-        return new Claim.FromFiles(
-                List.of(new SignerFile("state.json", hasFile() ? world.file() : world.fixtures.emptyFile, null)), true);
+        return new Claim.FromFiles(List.of(new SignerFile("state.json", content(used.orElseThrow()), null)), true);
+    }
+
+    private byte[] content(Path file) {
+        boolean outdated = setup.file() == StateFileIs.OUTDATED || setup.file() == StateFileIs.OUTDATED_UNNOTICED;
+        if (outdated && file.equals(FOUND_FILE)) {
+            return backup;
+        }
+        return hasFile() ? world.file() : world.fixtures.emptyFile;
+    }
+
+    private static Path fileOf(Remedy remedy) {
+        return Path.of(value(remedy, "--state").orElseThrow());
     }
 
     private static Set<Statement> stated(Remedy remedy) {

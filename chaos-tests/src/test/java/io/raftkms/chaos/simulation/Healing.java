@@ -110,7 +110,17 @@ record Healing(World world, Operator operator) {
                         .anyMatch(remedy -> remedy.command().contains("lower"))) {
             return advice.remedies();
         }
-        return advice.remedies().stream().filter(remedy -> !remedy.optional()).toList();
+        List<Remedy> required =
+                advice.remedies().stream().filter(remedy -> !remedy.optional()).toList();
+        List<Remedy> override = advice.remedies().stream()
+                .dropWhile(remedy -> !remedy.optional() || !remedy.arguments().contains("--chain-waits"))
+                .toList();
+        // The override is for an operator without the state file that the required steps need.
+        HeightRoundStep file = World.positionOf(world.file());
+        boolean hasFile = file.height() > 0 && world.isAboveAllSignatures(file) && !isFromBeforeReset(file);
+        return !override.isEmpty() && world.chain.waitsForUs() && (required.isEmpty() || !hasFile)
+                ? override
+                : required;
     }
 
     /** The operator can see whether the chain waits, which is the condition of some optional remedies. */

@@ -51,6 +51,9 @@ final class Operator {
     /** Whether an operator who relies on the commands has confirmed a height that the chain has left. */
     boolean confirmedOldHeight;
 
+    /** Whether a plan has let the key sign on the operator's word. */
+    boolean usedOverride;
+
     private final World world;
     private final KeyId key;
     private int interruptedAt;
@@ -239,6 +242,7 @@ final class Operator {
         }
         return submissions.run(name, true, repeated -> {
             Plan plan = rule.apply(OptionalLong.empty());
+            usedOverride |= givesHeight;
             confirmedOldHeight |= !careful && plan instanceof Plan.Ask shown && shown.height() < newest.getAsLong();
             // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
             return plan instanceof Plan.Ask ask
@@ -306,6 +310,11 @@ final class Operator {
         return run(name, intent, seesStall());
     }
 
+    /** The first plan of a command, which changes nothing. */
+    Plan firstPlan(Intent intent) {
+        return plan(intent, new Reading(false));
+    }
+
     private Plan run(String name, Intent intent, boolean stalled) {
         Reading chain = new Reading(stalled);
         boolean wasReady = interrupt(intent, chain);
@@ -359,6 +368,8 @@ final class Operator {
         Planned planned = Planner.plan(intent, facts(chain.probe));
         Plan plan = planned.plan();
         if (!(plan instanceof Plan.Ask ask)) {
+            usedOverride |=
+                    plan instanceof Plan.Submit submit && submit.operatorsWord().isPresent();
             return plan;
         }
         Optional<Advice> warning =
@@ -396,6 +407,8 @@ final class Operator {
                 Optional.of(desk.map(at -> at.hasFile().getAsBoolean()).orElse(true) ? "" : Statement.LOST);
             case CHAIN_HEIGHT ->
                 Optional.of(String.valueOf(desk.isPresent() ? world.chain.height() : world.chain.closedHeight()));
+            case NEVER_SIGNED ->
+                Optional.of(Statement.NEVER).filter(any -> !careful || hasNoOpenVoteAbove(HeightRoundStep.ZERO));
             case HALTED_HEIGHT -> {
                 confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
                 yield Optional.of(String.valueOf(careful ? world.chain.openHeight() : ask.height()));

@@ -95,6 +95,7 @@ record Status(World world) {
                         && key.lacksStateFile()
                         && key.seal().isEmpty(),
                 false,
-                false);
+                false,
+                rpc && world.chain.height() == 0);
     }
 }

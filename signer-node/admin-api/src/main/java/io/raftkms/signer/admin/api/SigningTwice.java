@@ -12,6 +12,11 @@ public final class SigningTwice {
     public static final String SLASHING =
             "Anyone who has the old votes can then have the validator slashed, until that evidence expires.";
 
+    /** The safe alternative to an override on a chain without RPC. */
+    public static final String TRY_RPC =
+            "Without such a file, connect your node to the other validators, and add --rpc with its"
+                    + " address, so that their votes can serve as evidence.";
+
     private SigningTwice() {}
 
     /** For heights at which the key is known to have been in use. */

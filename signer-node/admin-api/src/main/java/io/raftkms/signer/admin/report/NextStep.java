@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
  * <tr><td>unconfirmed, no state file<td>no RPC<td>confirm with an RPC address
+ * <tr><td>unconfirmed, and not new<td>halted before a first block above height 1<td>take over with the file, or an override
  * <tr><td>unconfirmed<td>halted<td>raise to the height below
  * <tr><td>unconfirmed<td>running<td>wait for RPC or the node
  * </table>
@@ -40,6 +42,7 @@ import java.util.Optional;
  * @param recovered whether the mark comes from a lost cluster, and is still unconfirmed
  * @param shared whether members have shares of the key
  * @param oneOfSeveral whether the chain has other keys, so that commands must name this key
+ * @param withoutBlock whether RPC shows that the chain has no block yet
  */
 public record NextStep(
         KeyReport key,
@@ -48,7 +51,8 @@ public record NextStep(
         Optional<Duration> blockInterval,
         boolean recovered,
         boolean shared,
-        boolean oneOfSeveral) {
+        boolean oneOfSeveral,
+        boolean withoutBlock) {
     /** Up to this many heights, waiting is so quick that the advice only links to the steps of a lowering. */
     private static final long FAR_ABOVE_CHAIN = 100;
 
@@ -100,7 +104,9 @@ public record NextStep(
 
     /** For a sealed key of a chain that is still in configuration files. */
     public static Advice movedOutOfFile(String chainId) {
-        return Advice.of("remove the chain from the configuration of every member. ", wayBack(chainId))
+        return Advice.of(
+                        "remove the chain from the configuration of every member, unless the other signer reads the same file. ",
+                        wayBack(chainId))
                 .map(Remedy::asOptional);
     }
 
@@ -251,7 +257,37 @@ public record NextStep(
     }
 
     private Advice byChain() {
-        return naming(ReasonCode.UNCONFIRMED.advice(situation));
+        boolean isNew = key.mark().height() == 0 && key.openHeight() != null;
+        if (!listsNoValidators() || isNew) {
+            return naming(ReasonCode.UNCONFIRMED.advice(situation));
+        }
+        return naming(Advice.of(
+                ifWaiting(
+                        "Run this command with the old signer's state file",
+                        Remedy.run("chain take-over").with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE)),
+                "\nWithout that file, ",
+                override(Remedy.run("state raise"), lastClosed(), "--ignore-rpc")));
+    }
+
+    /** Before a first block above height 1, no node lists the validators, so their votes cannot be evidence. */
+    private boolean listsNoValidators() {
+        return withoutBlock && situation.haltedAt().orElse(0) > 1;
+    }
+
+    private long lastClosed() {
+        return situation.haltedAt().orElseThrow() - 1;
+    }
+
+    private Advice override(Remedy command, Object... height) {
+        return Advice.of(
+                        "only an override can help if the chain waits for this validator, because no node lists the validators"
+                                + " before the first block. " + SigningTwice.beforeOverride(lastClosed() + 1),
+                        command.chain(id())
+                                .with("--chain-waits", "--height")
+                                .with(height)
+                                .asOptional(),
+                        "\nThen restart the node.")
+                .then(restart().asOptional());
     }
 
     /**
@@ -385,6 +421,9 @@ public record NextStep(
     }
 
     private Advice recoverHalted() {
+        if (listsNoValidators()) {
+            return override(Remedy.run("state recover"), id() + "=" + lastClosed());
+        }
         return ifWaiting(
                 "Run this command", Remedy.run("state recover").chain(id()).with("--chain-waits"));
     }

@@ -152,7 +152,8 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
                 report.leading()
                         .flatMap(leader -> leader.facts().share(key.publicKey()))
                         .isPresent(),
-                chain.inUse().size() > 1);
+                chain.inUse().size() > 1,
+                chain.observed().map(ChainObservation::height).equals(Optional.of(0L)));
     }
 
     /** Only the member that made a guess can know that it signed nothing from it. */

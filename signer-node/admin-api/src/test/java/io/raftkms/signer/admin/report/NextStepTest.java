@@ -52,6 +52,9 @@ class NextStepTest {
                     500 | halted unconfirmed nofile           | chain take-over --chain-waits --state STATE_FILE, restart_node
                     500 | halted unconfirmed nofile recovered | state recover --chain-waits, restart_node
                     501 | halted unconfirmed                  | ''
+                    0   | halted unconfirmed genesis stated   | state raise --height 500 --chain-waits, restart_node
+                    20  | halted unconfirmed genesis          | chain take-over --chain-waits --state STATE_FILE, restart_node
+                    500 | halted unconfirmed genesis nofile recovered | ''
                     601 | halted                              | ''
                     """)
     void haltNeedsNoMemoryOfARefusal(long mark, String facts, String expected) {
@@ -202,6 +205,7 @@ class NextStepTest {
                 rpc && !halted ? Optional.of(Duration.ofSeconds(6)) : Optional.empty(),
                 facts.contains("recovered"),
                 facts.contains("shared"),
-                facts.contains("several"));
+                facts.contains("several"),
+                facts.contains("genesis"));
     }
 }

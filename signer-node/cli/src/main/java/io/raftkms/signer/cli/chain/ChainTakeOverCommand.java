@@ -119,7 +119,8 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
         require(height == null || withoutFile, "--height cannot be combined with --state or --new-chain");
         require(
                 height == null || height >= 1,
-                "--height must be 1 or more, not " + height + "; before the first block, use --new-chain or --state");
+                "--height must be 1 or more, not " + height + "; before the first block, use --new-chain or --state."
+                        + " If the state file is lost, run the command on a terminal, without --height");
         require(seconds >= 0, "--wait must be 0 or more, not " + seconds);
         watch.check(this);
         require(!watch.watches() || !stateFiles.isEmpty(), "--watch-blocks needs --state");

@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.time.Instant;
@@ -33,6 +34,13 @@ public record Facts(
                 chain,
                 Optional.empty(),
                 asked);
+    }
+
+    /** Whether a command must name this key, because the ledger has another key for its chain. */
+    boolean hasOtherKeyOn(KeyId key) {
+        return ledger.keys().stream()
+                .anyMatch(other -> other.key().chainId().equals(key.chainId())
+                        && !other.key().equals(key));
     }
 
     public Facts with(LedgerState newer) {

@@ -172,16 +172,20 @@ final class MarkAdvice {
         if (state.filter(one -> one.sealed() || one.lacksStateFile()).isPresent()) {
             return Advice.of(IMPORT);
         }
+        boolean overrides = state.isPresent()
+                && (intent.has(Statement.IGNORE_RPC)
+                        || (intent.has(Statement.CHAIN_WAITS)
+                                && facts.chain().openVotes().listsNoValidatorsAt(vote.height())));
         Remedy remedy = state.isEmpty()
                 ? Remedy.run("state init")
                         .chain(intent.chainId())
                         .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
                 : raise(intent.chainId(), vote)
                         .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")
-                        .withIf(intent.has(Statement.IGNORE_RPC), "--ignore-rpc");
+                        .withIf(overrides, "--ignore-rpc");
         return Advice.of(
-                IMPORT
-                        + ". If that file is lost, make sure that the key has signed nothing after this vote. Then run: ",
+                IMPORT + ". If that file is lost, make sure that the key has signed nothing after this vote. ",
+                overrides ? "If it has, the validator can double-sign. Then use this override: " : "Then run: ",
                 remedy.asOptional(),
                 facts.chain().hasGivenNodes() && state.isPresent() ? "\nKeep every --rpc that you gave." : "");
     }

@@ -114,7 +114,7 @@ final class OpenHeightRule {
         Evidence<ValidatorSet> validators = chain.validatorsAt(height);
         if (validators.found().isEmpty()) {
             return new Ground.Missing(
-                    height > 1 && votes.newest().orElse(-1) == 0 ? Gap.NO_BLOCK : Gap.VALIDATORS_UNREAD,
+                    votes.listsNoValidatorsAt(height) ? Gap.NO_BLOCK : Gap.VALIDATORS_UNREAD,
                     "the validators of height " + height + " cannot be read: "
                             + validators.trouble().orElse("the chain is already past that height"));
         }

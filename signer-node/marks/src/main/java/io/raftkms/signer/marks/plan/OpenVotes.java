@@ -70,6 +70,11 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
         return highestAt(height -> height >= floor.nextHeight() && height <= heightAfter(floor));
     }
 
+    /** Whether this is the first height of a chain without a block, and above 1. No node lists its validators yet. */
+    boolean listsNoValidatorsAt(long height) {
+        return height > 1 && newest.orElse(-1) == 0;
+    }
+
     /** The height at which a chain waits above a position. A precommit usually ends its height. */
     static long heightAfter(HeightRoundStep floor) {
         return floor.height() + (floor.step() == Step.PRECOMMIT ? 1 : 0);

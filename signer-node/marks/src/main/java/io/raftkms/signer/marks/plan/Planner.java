@@ -16,6 +16,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.ArrayList;
@@ -439,6 +440,11 @@ public final class Planner {
         tooHigh.ifPresent(why -> say("warning: " + why));
         if (tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)) {
             return new Plan.Ask(Statement.ACCEPT_HALT);
+        }
+        // The raise that follows asks nothing, so its warning must come before this plan's last question.
+        if (intent.stated().contains(Statement.NO_STATE_FILE) && intent.stage() != Stage.SUBMISSION) {
+            say("warning: --chain-waits lets the key sign at height " + (height + 1) + ". "
+                    + SigningTwice.from(height + 1));
         }
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)

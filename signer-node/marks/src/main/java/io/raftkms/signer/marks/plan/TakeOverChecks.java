@@ -98,9 +98,7 @@ final class TakeOverChecks {
             chain.mismatch().ifPresent(mismatch -> checkChainId(mismatch, signerRuns));
             holders.notes().forEach(this::say);
             holders.unreachable().ifPresent(why -> say("warning: " + why.detail()));
-            if (!newChain) {
-                checkKey(signerRuns);
-            }
+            checkKey(signerRuns);
         }
         return obstacle;
     }
@@ -145,9 +143,9 @@ final class TakeOverChecks {
                                     + " signer's key, after you have run: ",
                             Remedy.run("chain remove").with(id)));
         }
-        say(
-                "warning: " + inactive + (address.equals(ofNode) ? ", although the RPC node uses it" : "")
-                        + ". Unless your validator is jailed or new, this is the wrong key, and you still need the old signer.");
+        say("warning: " + inactive + (address.equals(ofNode) ? ", although the RPC node uses it" : "")
+                + ". Unless your validator is jailed or new, this is the wrong key"
+                + (intent.claim() instanceof Claim.FirstMark ? "." : ", and you still need the old signer."));
     }
 
     /** Whether the key is sealed far above the chain's height. */
@@ -196,11 +194,11 @@ final class TakeOverChecks {
 
     /** Leaves the chain's other keys alone: they may sign here, or be paused because they sign elsewhere. */
     private Remedy forKey(Remedy command, KeyState key) {
-        boolean several = facts.ledger().keys().stream()
-                .anyMatch(other ->
-                        other.key().chainId().equals(id) && !other.key().equals(key.key()));
         return command.chain(id)
-                .withIf(several, "--public-key", key.key().publicKey().hex());
+                .withIf(
+                        facts.hasOtherKeyOn(key.key()),
+                        "--public-key",
+                        key.key().publicKey().hex());
     }
 
     void warnIfNeeded() {

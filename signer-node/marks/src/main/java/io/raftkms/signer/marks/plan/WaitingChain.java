@@ -14,6 +14,7 @@ import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.List;
@@ -192,7 +193,11 @@ final class WaitingChain {
         boolean chosen = intent.has(Statement.IGNORE_RPC)
                 || returnsUnused()
                 || !(intent.claim() instanceof Claim.FromFiles || intent.has(Statement.SUSPECTED_HALT));
-        if (chosen || !ground.equals(OpenHeightRule.WITHOUT_RPC) || intent.stage() == Stage.DRY_RUN) {
+        if (chosen || !ground.equals(OpenHeightRule.WITHOUT_RPC)) {
+            return false;
+        }
+        if (intent.stage() == Stage.DRY_RUN) {
+            say.accept("note: the command will ask for that override, and a script needs --ignore-rpc");
             return false;
         }
         Optional<PlanRequest.Reply> reply = intent.reply(Statement.NEVER_SIGNED);
@@ -204,7 +209,12 @@ final class WaitingChain {
                     Advice.of(
                             "If the chain waits, and you have the state file that the old signer wrote last, run: ",
                             Remedy.run("chain take-over")
-                                    .with(intent.chainId(), "--chain-waits", "--state", Placeholder.STATE_FILE)));
+                                    .with(intent.chainId(), "--chain-waits", "--state", Placeholder.STATE_FILE)
+                                    .withIf(
+                                            facts.hasOtherKeyOn(intent.key()),
+                                            "--public-key",
+                                            intent.key().publicKey().hex()),
+                            "\n" + SigningTwice.TRY_RPC));
         }
         return reply.isEmpty();
     }

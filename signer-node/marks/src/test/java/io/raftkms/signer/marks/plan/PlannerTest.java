@@ -151,6 +151,8 @@ class PlannerTest {
                     .isInstanceOf(Plan.Submit.class);
         }
         assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+        assertThat(planned(Intent.takeOver(KEY, NEW_CHAIN)).notes())
+                .anyMatch(note -> note.sentence().contains(ADDRESS));
     }
 
     @Test
@@ -683,6 +685,17 @@ class PlannerTest {
         carryOut(Intent.of(KEY, file(90), OLD_SIGNER_STOPPED));
         apply(new Command.Seal(KEY));
         assertThat(word(unused)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREPARATION", "DRY_RUN"})
+    void statementThatTheChainWaitsIsWarnedOfBeforeTheLastQuestion(Stage stage) {
+        haltWithoutRpcAt(101);
+
+        Planned first = planned(Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), NO_STATE_FILE)
+                .at(stage));
+
+        assertThat(first.notes()).anyMatch(note -> note.sentence().contains(SigningTwice.from(101)));
     }
 
     @Test

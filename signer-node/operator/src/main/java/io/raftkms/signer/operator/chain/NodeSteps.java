@@ -81,8 +81,9 @@ public final class NodeSteps {
         List<String> steps = new ArrayList<>();
         // StopOrder has the reason for this order.
         steps.add("Stop the node. Wait until it has exited.");
-        steps.add("If the node uses a remote signer, stop that signer now. Disable its service, or delete " + chain.id()
-                + " from its configuration, so that a reboot cannot bring it back.");
+        steps.add("If the node uses a remote signer, stop that signer now. Disable its service, so that a reboot cannot"
+                + " bring it back. If it signs for other chains too, instead comment " + chain.id()
+                + " out in its configuration, and restart it.");
         steps.add(KeyFileStep.of(network, chain.id()));
         List<String> settings = settings();
         steps.addAll(

@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -40,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class TakeOverEnrolment {
+    /** The operator has not seen the questions about a halt in advance, so no option answers them. */
+    private static final Set<Statement> SUSPECTED_HALT =
+            Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
+
     private final CommandRun run;
     private final String id;
     private final @Nullable String publicKey;
@@ -143,20 +148,24 @@ final class TakeOverEnrolment {
         if (keys().anyMatch(key -> key.isOpenAt(height))) {
             return true;
         }
-        if (System.console() == null || !mayAsk) {
-            run.say(withoutQuestions(OptionalLong.of(height)).at(file()).sentence());
-            return false;
-        }
-        run.say("The node has asked for nothing since its vote at height " + height
-                + " was refused, so the chain may wait for"
-                + " this validator. If it does not, press Enter at the next question.");
-        // The operator has not seen this question in advance, so --yes does not answer it.
-        Set<Statement> stated = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
         try {
+            if (System.console() == null || !mayAsk) {
+                PlanReport plan = change().preview(opening());
+                if (plan.failure() != null) {
+                    throw plan.failure().toException();
+                }
+                run.say(options.withoutQuestions(files, OptionalLong.of(height), rejectsFiles(plan))
+                        .at(file())
+                        .sentence());
+                return false;
+            }
+            run.say("The node has asked for nothing since its vote at height " + height
+                    + " was refused, so the chain may wait for"
+                    + " this validator. If it does not, press Enter at the next question.");
             if (files.isEmpty()) {
-                raise(Optional.empty(), stated);
+                raise(Optional.empty(), SUSPECTED_HALT);
             } else {
-                fromFiles(read(), stated, "");
+                fromFiles(read(), SUSPECTED_HALT, "");
             }
             return true;
         } catch (CommandException refused) {
@@ -168,12 +177,22 @@ final class TakeOverEnrolment {
         }
     }
 
-    /** The command for a script. The plan says whether the files are evidence for the height at which the chain waits. */
-    private Advice withoutQuestions(OptionalLong waitsAt) {
-        Set<Statement> waits = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
-        boolean rejected = waitsAt.isPresent()
-                && !files.isEmpty()
-                && change().wouldAsk(request(read(), waits), Statement.NEVER_SIGNED);
+    private PlanRequest opening() {
+        return files.isEmpty()
+                ? request(PlanRequest.Wanted.higherMark(Optional.empty()), SUSPECTED_HALT)
+                : request(read(), SUSPECTED_HALT);
+    }
+
+    private boolean rejectsFiles(PlanReport opening) {
+        return !files.isEmpty()
+                && opening.question() != null
+                && opening.question().statement().equals(Statement.NEVER_SIGNED.name());
+    }
+
+    /** The command for a script that has come to a question. */
+    private Advice withoutQuestions() {
+        OptionalLong waitsAt = run.connection().status().assessment().waitsAt(id);
+        boolean rejected = waitsAt.isPresent() && !files.isEmpty() && rejectsFiles(change().preview(opening()));
         return options.withoutQuestions(files, waitsAt, rejected);
     }
 
@@ -204,9 +223,7 @@ final class TakeOverEnrolment {
     }
 
     private MarkChange change() {
-        return new MarkChange(run.connection(), options.command(), run::say)
-                .orWithoutTerminal(() ->
-                        withoutQuestions(run.connection().status().assessment().waitsAt(id)));
+        return new MarkChange(run.connection(), options.command(), run::say).orWithoutTerminal(this::withoutQuestions);
     }
 
     private StateImport read() {

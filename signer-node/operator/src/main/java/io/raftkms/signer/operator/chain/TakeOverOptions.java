@@ -72,6 +72,8 @@ public record TakeOverOptions(
     public Advice withoutQuestions(List<Path> files, OptionalLong waitsAt, boolean rejected) {
         // The operator vouches for the height after this one, so a height that was given earlier must still fit.
         Object newest = height.filter(given -> waitsAt.orElse(given + 1) == given + 1)
+                // A new chain has no block to look up.
+                .or(() -> initialHeight.map(first -> waitsAt.orElse(first) - 1).filter(closed -> closed > 0))
                 .<Object>map(given -> given)
                 .orElse(Placeholder.HEIGHT);
         Remedy stopped = others.with("--old-signer-stopped");
@@ -105,7 +107,7 @@ public record TakeOverOptions(
                                 + SigningTwice.from(waitsAt.getAsLong()),
                 lacksHeight ? " Then run this with the height of the chain's newest block: " : " Then run: ",
                 command,
-                height.isEmpty()
+                height.isEmpty() && initialHeight.isEmpty()
                         ? "\nA chain without a block needs the old signer's state file with --state, or --new-chain if the"
                                 + " key has never signed under this chain id."
                         : "");
@@ -118,7 +120,7 @@ public record TakeOverOptions(
         return Advice.of(
                 rejected
                         ? " The key may have signed after the state file was written, so the file is no evidence. If the old signer has written a"
-                                + " newer file, give that file with --state instead.\n"
+                                + " newer file, give that file with --state instead. " + SigningTwice.TRY_RPC + "\n"
                         : "\n",
                 SigningTwice.beforeOverride(waitsAt.getAsLong()),
                 command.asOptional());

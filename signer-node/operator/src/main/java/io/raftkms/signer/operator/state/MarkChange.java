@@ -110,11 +110,25 @@ public final class MarkChange {
                 .run(trusting(request).statingIf(System.console() == null, Statement.ACCEPT_HALT));
     }
 
-    /** Whether the plan's first question would be this one. Prints nothing, and changes nothing. */
-    public boolean wouldAsk(PlanRequest request, Statement statement) {
-        PlanReport.Question question =
-                connection.call(AdminRoute.PLAN, trusting(request), PLAN).question();
-        return question != null && question.statement().equals(statement.name());
+    /** The first plan of a request. Prints nothing, and changes nothing. */
+    public PlanReport preview(PlanRequest request) {
+        return planOfMember(trusting(request));
+    }
+
+    /** Version 0.3.0 rejects the name of a suspected halt, and would take an outdated state file as an override. */
+    private PlanReport planOfMember(PlanRequest request) {
+        try {
+            return connection.call(AdminRoute.PLAN, request, PLAN);
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.USAGE
+                    || !request.stated().contains(Statement.SUSPECTED_HALT.name())) {
+                throw failed;
+            }
+            throw new CommandException(
+                    MessageCode.MEMBER_TOO_OLD,
+                    "the member cannot check a halted chain for this command: "
+                            + failed.failures().get(0).detail());
+        }
     }
 
     private static PlanRequest trusting(PlanRequest request) {
@@ -241,7 +255,8 @@ public final class MarkChange {
                 + (waits ? "Check in a block explorer that the chain is halted. " : "");
         return statement == Statement.NEVER_SIGNED
                 ? Advice.of(
-                        checks + "Give the state file that the old signer wrote last, if you have it. ",
+                        checks + "Give the state file that the old signer wrote last, if you have it. "
+                                + SigningTwice.TRY_RPC + " ",
                         SigningTwice.beforeOverride(question.height()),
                         answering.with("--ignore-rpc").asOptional())
                 : Advice.of(checks + "Then run: ", answering);
@@ -291,7 +306,7 @@ public final class MarkChange {
                 connection.awaitAnyLeader();
                 leaderSeen = true;
             }
-            PlanReport plan = connection.call(AdminRoute.PLAN, request, PLAN);
+            PlanReport plan = planOfMember(request);
             plan.notes().forEach(MarkChange.this::once);
             if (plan.failure() != null && !plan.waits()) {
                 throw connection.explained(plan.failure().toException(), command);

@@ -36,7 +36,8 @@ public enum ReasonCode {
             "the key is sealed",
             "key is sealed on chain %s because it was handed over to another signer or cluster",
             s -> Advice.of(
-                    "if another signer now uses the key, remove the chain from the configuration; to use the key here"
+                    "if another signer now uses the key, remove the chain from the configuration, unless that signer"
+                            + " reads the same file; to use the key here"
                             + " again, stop that signer and import its latest state file: ",
                     Remedy.run("chain take-over")
                             .with(s.chainId(), "--state", Placeholder.STATE_FILE)
