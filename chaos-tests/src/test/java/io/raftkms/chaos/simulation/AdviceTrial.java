@@ -394,7 +394,10 @@ final class AdviceTrial {
                 offered.stream().filter(remedy -> !remedy.optional()).toList();
         boolean blocked = !remedies.stream().allMatch(remedy -> isPossible(remedy, advice));
         if (remedies.isEmpty() || blocked) {
+            // The restart that follows an override is no alternative to it.
+            boolean hasOverride = offered.stream().anyMatch(AdviceTrial::isOverride);
             remedies = offered.stream()
+                    .filter(remedy -> !hasOverride || remedy.action() == RemedyAction.RUN)
                     .filter(remedy -> (alternatives || blocked) && remedy.optional() && isPossible(remedy, advice))
                     .limit(1)
                     .toList();
