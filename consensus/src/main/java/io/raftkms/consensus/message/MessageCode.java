@@ -97,9 +97,9 @@ public enum MessageCode implements ProblemCode {
             ExitCode.CONFIGURATION,
             "No key for the chain",
             "This member needs a signing key for the chain, but has none.",
-            "If the chain is configured in raftkms.toml, find the key's table under [providers], and add"
-                    + " the chain id to chain_ids. If you added the chain with `raftkms chain add`, see"
-                    + " docs/members.md."),
+            "If the chain is configured in raftkms.toml, find the key's table under [providers], and add the"
+                    + " chain id to chain_ids. If you added the chain with `raftkms chain add`, run `raftkms chain push`"
+                    + " on a member that has the key."),
     CONFIGURATION_AMBIGUOUS_KEY(
             1012,
             ExitCode.CONFIGURATION,
@@ -169,8 +169,8 @@ public enum MessageCode implements ProblemCode {
             1020,
             ExitCode.CONFIGURATION,
             "Chain id not in the configuration",
-            "The command names a chain that is not in the configuration file.",
-            "Correct --chain-id, or add a [[chain]] table."),
+            "The command names a chain that neither the cluster nor the configuration file defines.",
+            "Correct --chain-id, or add the chain with `raftkms chain add`."),
     // Files and directories
     FILE_EXISTS(
             1101,
@@ -205,7 +205,9 @@ public enum MessageCode implements ProblemCode {
             ExitCode.KEY,
             "Key file missing",
             "A key file named in the configuration does not exist, or a pushed key file has disappeared.",
-            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms softsign keygen` for an identity key (the secret_key setting)."),
+            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and"
+                    + " `raftkms softsign keygen` for an identity key (the `secret_key` setting). For a whole key from"
+                    + " `raftkms chain add`, run `raftkms chain push` on a member that has the key."),
     KEY_PERMISSIONS(
             1202,
             ExitCode.KEY,
@@ -280,7 +282,9 @@ public enum MessageCode implements ProblemCode {
             "Chain's key is not on the leader",
             "Nothing is signed on this chain, because the leader cannot use the chain's key. Leadership does not"
                     + " move, because no other member has more keys than the leader.",
-            "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
+            "Give every member the keys of all chains. For a chain from `raftkms chain add`, run `raftkms chain"
+                    + " push` on a member that has the key. For a chain in raftkms.toml, copy the key file, and run"
+                    + " `raftkms reload`. Never copy a key share."),
     KEY_OTHER_KIND(
             1212,
             ExitCode.KEY,
@@ -398,15 +402,19 @@ public enum MessageCode implements ProblemCode {
             ExitCode.TLS,
             "TLS file missing",
             "A file configured in [tls] does not exist or cannot be read.",
-            "Copy tls/ from the home directory that `cluster init` created for this member."),
+            "Check the path, and the file's owner and mode. If the file is lost, create tls/ with mode 0700,"
+                    + " and copy ca.pem there from another member. Then renew the certificate, which also creates a new"
+                    + " TLS key: see members.md#renew-the-certificates. For a relay, see members.md#replace-a-relay. A"
+                    + " single member has no CA, so see recover.md#a-single-member."),
     TLS_INVALID(
             1302,
             ExitCode.TLS,
             "TLS file unusable",
             "A file configured in [tls] is not valid PEM, or the files do not belong together."
                     + " The certificate must be issued by the cluster's CA, and must match the TLS key.",
-            "Copy all three files again: the CA certificate, the member's certificate and the TLS key. They are in"
-                    + " the home directory that `cluster init` created for this member."),
+            "If ca.pem is damaged or belongs to another cluster, copy it from another member. Then renew the"
+                    + " certificate, which also creates a new TLS key: see members.md#renew-the-certificates. For a relay,"
+                    + " see members.md#replace-a-relay. A single member has no CA, so see recover.md#a-single-member."),
     TLS_EXPIRED(
             1303,
             ExitCode.TLS,
@@ -424,8 +432,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.TLS,
             "Certificate does not match this member",
             "The certificate is valid, but was issued for a different member, cluster or host.",
-            "Copy the tls/ directory that was created for this member. If the message gives different"
-                    + " instructions, follow those instead."),
+            "Never use another member's certificate. If the message gives no other instruction, renew this"
+                    + " member's certificate: see members.md#renew-the-certificates."),
     RELAY_NOT_ADMITTED(
             1650,
             ExitCode.TLS,
@@ -450,8 +458,9 @@ public enum MessageCode implements ProblemCode {
             "Certificate revoked",
             "The certificate's serial number is listed in tls/revoked.txt, its member has used a newer"
                     + " certificate, or its member was removed.",
-            "Renew the certificate, starting with `raftkms cluster cert request` on the member. Remove"
-                    + " the serial number from tls/revoked.txt only if it was added by mistake."),
+            "Renew the certificate, starting with `raftkms cluster cert request` on the member. A removed"
+                    + " member cannot return: see members.md#add-a-member. Remove the serial number from tls/revoked.txt"
+                    + " only if it was added by mistake."),
     CERTIFICATE_REQUEST_UNUSABLE(
             1702,
             ExitCode.TLS,
@@ -464,8 +473,9 @@ public enum MessageCode implements ProblemCode {
             "CA directory unusable",
             "The files ca.pem and ca.key are missing, cannot be read or do not match. This code"
                     + " also appears if the CA certificate has expired or is not valid yet.",
-            "Use the ca/ directory that `raftkms cluster init` created. If you replaced the CA, use the"
-                    + " directory that `raftkms cluster cert new-ca` created."),
+            "Use the cluster's current CA directory, which `raftkms cluster init`, `raftkms cluster recover` or"
+                    + " `raftkms cluster cert new-ca` has created. If that directory is lost, see"
+                    + " members.md#replace-a-lost-ca."),
     CERTIFICATE_ENDS_SOON(
             1704,
             ExitCode.TLS,
@@ -637,8 +647,9 @@ public enum MessageCode implements ProblemCode {
             "New member cannot sign yet",
             "The new member has joined, but cannot sign with every enrolled key yet. The member that you are"
                     + " replacing stays in the cluster until the new member can sign.",
-            "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`. Then repeat"
-                    + " the command that failed."),
+            "Run `raftkms status`, which says how the new member gets the missing keys. For a chain in"
+                    + " raftkms.toml, add its tables and its key on the new member, and run `raftkms reload` there. Then"
+                    + " repeat the command that failed."),
     DRAIN_REFUSED(
             2705,
             ExitCode.REFUSED,
@@ -765,7 +776,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.FOREIGN,
             "Raft data of a different cluster or member",
             "The Raft directory does not belong to the cluster and member named in data/identity.json.",
-            "Use the Raft directory that belongs to this member. Never give one member's data to another member."),
+            "Mount the volume that holds this member's own data. Never restore a member from a copy, and never"
+                    + " give one member's data to another member."),
     RUN_RECORD_MISSING(
             2011,
             ExitCode.STATE,
@@ -920,11 +932,9 @@ public enum MessageCode implements ProblemCode {
             "The key is sealed, or is already enrolled on this chain with different values. This"
                     + " code also appears if the values that you gave are not valid for the key. Nothing"
                     + " was changed.",
-            "Check `raftkms state show`. If the key is already enrolled, you usually need to do nothing."
-                    + " If another signer has used the key since the enrollment, you must raise the mark. Run"
-                    + " `raftkms state import"
-                    + " --chain-id CHAIN_ID --raise` with that signer's state file, or run `raftkms state raise"
-                    + " --chain-id CHAIN_ID`."),
+            "Check `raftkms state show`. If the key is already enrolled, you usually need to do nothing. If"
+                    + " another signer has used the key since the enrollment, stop that signer, and see"
+                    + " troubleshoot.md#raise-the-mark. For a sealed key, follow `raftkms status`."),
     IMPORT_REFUSED(
             2202,
             ExitCode.REFUSED,
@@ -965,7 +975,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.REFUSED,
             "Old signer not confirmed as stopped",
             "You must confirm that the old signer is permanently stopped.",
-            "Stop the old signer permanently. Then confirm at the prompt, or add --old-signer-stopped."),
+            "Stop the old signer permanently. If the node will be restarted, stop the node before its signer."
+                    + " Then confirm at the prompt, or add --old-signer-stopped."),
     HOME_OF_A_MEMBER(
             2207,
             ExitCode.REFUSED,
@@ -993,9 +1004,8 @@ public enum MessageCode implements ProblemCode {
             "A source that you passed to `raftkms cluster recover` cannot be used. Each source must be a"
                     + " bundle, or a member's data directory with an intact identity.json.",
             "Use another copy of the bundle or data directory. If there is no other copy, recover from your"
-                    + " remaining sources and set --margin. The margin must cover every block from the highest"
-                    + " recovered mark to the chain's current height. For a mark at 900 and a chain at 1000, use at"
-                    + " least 100."),
+                    + " remaining sources, without --margin. The keys then sign only after RPC has shown each chain's"
+                    + " height."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
@@ -1008,22 +1018,23 @@ public enum MessageCode implements ProblemCode {
             "Recovery source damaged",
             "Part of an old member's data cannot be read. The record of the key's latest"
                     + " signatures may be in the unreadable part.",
-            "Use an intact copy if you have one. If you have none, run the command again with --accept-damage and"
-                    + " --margin. The margin must cover every block from the highest recovered mark to the chain's"
-                    + " current height. For a mark at 900 and a chain at 1000, use at least 100."),
+            "Use an intact copy if you have one. If you have none, run the command again with --accept-damage,"
+                    + " and without --margin. The keys then sign only after RPC has shown each chain's height."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
             "Old member is still running",
             "A member of the lost cluster is still running, or another program is listening on its port."
                     + " Two clusters with the same key can double-sign.",
-            "Stop the old member, and destroy or fence (isolate) it permanently. If the old cluster only"
-                    + " lacks a leader, restart its members instead of recovering it."),
+            "Stop the old member, and fence it: see recover.md#1-fence-the-old-members. A machine that is only"
+                    + " powered off or unreachable is not fenced. If the old cluster only lacks a leader, restart its"
+                    + " members instead of recovering it."),
     RECOVERY_NOT_FENCED(
             2555,
             ExitCode.REFUSED,
             "Old member not accounted for",
-            "You must state how each member of the lost cluster was destroyed or fenced (permanently isolated).",
+            "You must state how each member of the lost cluster was fenced, that is, made permanently unable to"
+                    + " sign. A machine that is only powered off or unreachable is not fenced.",
             "Add `--fenced NAME=TEXT` for each listed member, where TEXT says how you destroyed the member or made"
                     + " it permanently unable to sign. You can also run the command in a terminal and answer the"
                     + " prompts."),
@@ -1046,10 +1057,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.REFUSED,
             "Recovery file refused",
             "The file was modified, or was not written by `raftkms cluster recover`.",
-            "Copy recovery.json again from the output directory of `raftkms cluster recover`. Do not edit the file."
-                    + " If the marks in the file are too low, finish the recovery, then run `raftkms state raise"
-                    + " --chain-id CHAIN_ID`"
-                    + " before you resume the keys."),
+            "Copy recovery.json again from the output directory of `raftkms cluster recover`. Do not edit the"
+                    + " file."),
     RECOVERY_OTHER_CLUSTER(
             2559,
             ExitCode.FOREIGN,
@@ -1083,11 +1092,11 @@ public enum MessageCode implements ProblemCode {
             "Keys may have been sealed after the bundle was exported",
             "You are recovering only from bundles. A bundle cannot show whether a key was later"
                     + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
-            "Check which keys you have moved out of the cluster since you exported the newest bundle. Both `raftkms state export"
-                    + " --chain-id CHAIN_ID --final` and `raftkms cluster grow` move keys out. For each moved key, add"
-                    + " `--sealed-since CHAIN-ID`. If no key was moved, add `--sealed-since none`. If you are not"
-                    + " sure, add --chain-id, --rpc and --watch-blocks to check whether the key is still signing on"
-                    + " that chain."),
+            "Check which keys you have moved out of the cluster since you exported the newest bundle. `raftkms"
+                    + " chain remove`, `raftkms state export --chain-id CHAIN_ID --final` and `raftkms cluster grow` move"
+                    + " keys out. For each moved key, add --sealed-since CHAIN-ID. If no key was moved, add --sealed-since"
+                    + " none. If you are not sure, add --chain-id, --rpc and --watch-blocks to check whether the key is"
+                    + " still signing on that chain."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
@@ -1101,7 +1110,8 @@ public enum MessageCode implements ProblemCode {
             "The high-water mark can be lowered only while the key is paused. The command also fails if the new mark"
                     + " is too far back. The cluster must know every signature above the new mark, and it remembers"
                     + " only the last 32.",
-            "Follow the instructions in the message."),
+            "Follow the instructions in the message. If you can, wait until the chain has passed the mark"
+                    + " instead."),
     PAUSE_REFUSED(
             2503,
             ExitCode.REFUSED,
@@ -1112,9 +1122,11 @@ public enum MessageCode implements ProblemCode {
             2504,
             ExitCode.REFUSED,
             "Lowering not confirmed",
-            "Lowering the high-water mark allows the key to sign the same heights again. Do this only if"
-                    + " the chain was restarted at a lower height.",
-            "Run the command in a terminal and confirm at the prompt."),
+            "Lowering the high-water mark below a signature lets the key sign those heights twice. The old"
+                    + " votes stay valid under the chain id, even after a rollback or a restart of the chain, and anyone"
+                    + " who has them can have the validator slashed.",
+            "Read troubleshoot.md#lower-the-mark first, and wait for the chain to pass the mark if you can. To"
+                    + " lower the mark all the same, run the command in a terminal and confirm at the prompt."),
     EXPORT_NOT_FINAL(
             2505,
             ExitCode.REFUSED,
@@ -1129,7 +1141,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.REFUSED,
             "Export refused",
             "The key is not enrolled, was unsealed during the export, or has a higher position in the state file of tmkms.",
-            "Check the enrolled keys with `raftkms state show`."),
+            "Check the enrolled keys with `raftkms state show`. If the state file of tmkms has the higher"
+                    + " position, keep that file."),
     EXPORT_NOT_CONFIRMED(
             2507,
             ExitCode.REFUSED,
@@ -1157,8 +1170,8 @@ public enum MessageCode implements ProblemCode {
             "The command saw too few blocks to tell whether another signer uses the key, or it could not read a node"
                     + " that may hold the key's last vote, or your nodes have not heard enough other validators."
                     + " Nothing was changed.",
-            "Check the nodes that the message names. If a node is unreliable, add a second node with --rpc. If the"
-                    + " chain is slow, pass a smaller number to --watch-blocks."),
+            "Check the nodes that the message names. If a node is unreliable, add a second node with --rpc. For"
+                    + " a halted chain, see security.md#sign-on-a-halted-chain."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
@@ -1233,9 +1246,9 @@ public enum MessageCode implements ProblemCode {
             "Mark not confirmed in time",
             "To confirm the mark, the leader must see two new blocks on the chain. The leader has"
                     + " not seen them yet. It keeps watching the chain for as long as it is the leader.",
-            "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain"
-                    + " is halted and waiting for this validator, run `raftkms state raise"
-                    + " --chain-id CHAIN_ID` with --chain-waits."),
+            "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain is"
+                    + " halted and waiting for this validator, follow `raftkms status`. The key may already have voted at"
+                    + " the halted height, so read security.md#sign-on-a-halted-chain first."),
     TAKE_OVER_REFUSED(
             2545,
             ExitCode.REFUSED,
@@ -1270,17 +1283,20 @@ public enum MessageCode implements ProblemCode {
             "--chain-waits works only on a halted chain, and only at the height where the chain is"
                     + " halted. Nothing was changed.",
             "If the chain is producing blocks, run `raftkms status` to see how to confirm the mark. If the"
-                    + " chain is halted, pass the address of an RPC node with --rpc. If you have no RPC node, set"
-                    + " --height to the chain's last completed block. For example, if the chain is waiting for block"
-                    + " 500, pass `--height 499`."),
+                    + " chain is halted, pass the address of an RPC node with --rpc. Without RPC, set --height to the"
+                    + " chain's last block: for a chain that waits for block 500, pass `--height 499`. Nothing is checked"
+                    + " then, so do that only if the key has never signed at the halted height or above under this chain"
+                    + " id, not even before a rollback."),
     HALT_NOT_CONFIRMED(
             2518,
             ExitCode.REFUSED,
             "Mark on a halted chain not confirmed",
-            "You must confirm the height yourself, because the chain is halted. A mark that is too low"
-                    + " can cause a double signature. A mark that is too high can keep the chain halted. Nothing"
-                    + " was changed.",
-            "Check the height. Then run the command in a terminal and confirm at the prompt."),
+            "You must confirm the height of a halted chain yourself. A mark that is too low can cause a double"
+                    + " signature, and a mark that is too high can keep the chain halted. Without RPC and without a"
+                    + " current state file, the command also needs an override. Nothing was changed.",
+            "Check the height in a block explorer. Then run the command in a terminal and confirm at the"
+                    + " prompt. Type `never`, or add --ignore-rpc, only if the key has never signed at that height or"
+                    + " above under this chain id, not even before a rollback."),
     MARK_UNCONFIRMED(
             2519,
             ExitCode.REFUSED,
@@ -1298,9 +1314,9 @@ public enum MessageCode implements ProblemCode {
             "Mark below a signature on the chain",
             "The requested high-water mark is too low, because the chain contains a later signature by"
                     + " this key. With the requested mark, the key could double-sign. Nothing was changed.",
-            "Stop every other signer that uses the key. Then import the state file of the signer"
-                    + " that ran last. If that file is missing or outdated, raise the mark above the height"
-                    + " of the key's last signature."),
+            "Stop every other signer that uses the key. Then import the state file of the signer that ran last."
+                    + " If that file is lost, run the command that the message prints. Do not add a margin to its height,"
+                    + " because a chain that needs your vote would halt."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,

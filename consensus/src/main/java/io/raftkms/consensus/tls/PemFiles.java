@@ -2,7 +2,6 @@ package io.raftkms.consensus.tls;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -168,13 +167,7 @@ public final class PemFiles {
             } else if (e instanceof AccessDeniedException) {
                 why = "cannot be read: permission denied";
             }
-            throw new MemberFaultException(
-                    MessageCode.TLS_MISSING,
-                    file + " " + why + ". Copy the file from the home directory that `" + Remedy.named("cluster init")
-                            + "` created"
-                            + " for this "
-                            + "member.",
-                    e);
+            throw new MemberFaultException(MessageCode.TLS_MISSING, file + " " + why + ".", e);
         }
     }
 

@@ -177,6 +177,7 @@ public final class CommandIndex {
                         new Entry("export", "Export the signing state, as a bundle or for another signer")),
                 task(
                         "Change a high-water mark",
+                        new Entry("init", "Set the first mark of a key whose state is lost"),
                         new Entry("confirm", "Confirm a mark by reading the chain"),
                         new Entry("raise", "Raise a mark"),
                         new Entry("lower", "Lower the mark of a paused key"),
@@ -186,10 +187,7 @@ public final class CommandIndex {
                         new Entry("show", "Show the enrolled keys and their marks"),
                         new Entry("inspect", "Show the contents of a data directory"),
                         new Entry("verify", "Verify an exported bundle")),
-                task(
-                        OLDER,
-                        new Entry("import", "Enroll a key from a state file; prefer `chain take-over`"),
-                        new Entry("init", "Enroll a key without a state file; prefer `chain take-over`")));
+                task(OLDER, new Entry("import", "Enroll a key from a state file; prefer `chain take-over`")));
     }
 
     private static Task task(String title, Entry... entries) {

@@ -388,7 +388,7 @@ class BadInputTest {
                         home -> Files.delete(home.tls("member.pem")),
                         "RK-1301",
                         13,
-                        "member.pem…cluster init"),
+                        "member.pem…#renew-the-certificates"),
                 start(
                         "forbidden certificate",
                         home -> unreadable(home.tls("ca.pem")),
@@ -400,7 +400,7 @@ class BadInputTest {
                         home -> Home.write(home.tls("member.pem"), ""),
                         "RK-1302",
                         13,
-                        "Copy all three files"),
+                        "#renew-the-certificates"),
                 start("garbage for a CA", home -> Home.write(home.tls("ca.pem"), "x"), "RK-1302", 13, "ca.pem"),
                 start(
                         "directory for a CA",
@@ -431,14 +431,13 @@ class BadInputTest {
                         BadInputTest::certificateOfB,
                         "RK-1305",
                         13,
-                        "The certificate in … names … in its common name, but this member is … Copy the tls/"
-                                + " directory"),
+                        "The certificate in … names … in its common name, but this member is …#renew-the-certificates"),
                 start(
                         "configuration of another cluster",
                         home -> home.edit("id = \"chain-1-", "id = \"chain-2-"),
                         "RK-1305",
                         13,
-                        "Copy the tls/ directory"),
+                        "#renew-the-certificates"),
                 start(
                                 "expired certificate",
                                 home -> {},

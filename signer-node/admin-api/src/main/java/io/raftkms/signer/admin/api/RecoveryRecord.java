@@ -32,8 +32,9 @@ public record RecoveryRecord(
         @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<RelayDefinition> relays) {
     /** This warning appears wherever a recovery is shown. */
-    public static final String WARNING = "Destroy or permanently isolate (fence) every old member. An old member that"
-            + " comes back can double-sign and get the validator slashed. raftkms cannot prevent this.";
+    public static final String WARNING =
+            "Make every old member permanently unable to sign (fence it). An old member that"
+                    + " comes back can double-sign and get the validator slashed. raftkms cannot prevent this.";
 
     /** The same warning as it is written to recovery.json, where the hash covers it. */
     public static final String STORED_WARNING =

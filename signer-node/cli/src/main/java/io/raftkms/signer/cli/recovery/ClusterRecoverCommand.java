@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
                     + " bundles. The highest mark in these sources is each key's lower bound. In the new cluster,"
                     + " `state recover` then starts each chain at its own height. Read"
                     + " docs/recover.md first.",
-            "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
+            "YOU MUST MAKE EVERY OLD MEMBER PERMANENTLY UNABLE TO SIGN. An old member that comes back can"
                     + " double-sign, and this command cannot prevent that."
         },
         exitCodeList = {

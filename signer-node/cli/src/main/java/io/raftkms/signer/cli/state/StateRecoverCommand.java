@@ -217,7 +217,7 @@ final class StateRecoverCommand extends BaseCommand {
                                     + Text.mark(key.mark()) + " is signed"));
         }
         out.println(RecoveryRecord.WARNING);
-        out.println("After every old member is destroyed or permanently isolated, run:");
+        out.println("After every old member is permanently unable to sign, run:");
         keys.stream()
                 .filter(key -> "paused".equals(key.state()))
                 .map(RecoverReport.Key::chainId)

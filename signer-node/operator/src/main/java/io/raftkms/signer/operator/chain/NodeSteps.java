@@ -97,7 +97,8 @@ public final class NodeSteps {
                     "In the node's firewall, allow only the members to reach that port. A port that Docker publishes bypasses ufw.");
         }
         // A node that the signer cannot reach exits at every start, and the old signer is stopped by then.
-        return "Read all steps before you stop anything.\n"
+        return "Read all steps before you stop anything. If the node already has the setting below for its old signer, leave the"
+                + " node running, and stop only that signer.\n"
                 + IntStream.range(0, steps.size())
                         .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
                         .collect(Collectors.joining("\n"));

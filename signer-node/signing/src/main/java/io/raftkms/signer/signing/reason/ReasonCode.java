@@ -262,7 +262,7 @@ public enum ReasonCode {
             "the configured key is not the enrolled key",
             "this member's key for chain %s is not the enrolled key, so the member does not offer it to the node",
             s -> Advice.of(
-                    "replace the configured key with the enrolled key, then run on that member: ",
+                    "if the enrolled key is your validator's, put it in place of the configured key, then run on that member: ",
                     Remedy.run("reload").onMember(s.holder().name()))),
     STEPPED_DOWN(
             "the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
