@@ -207,6 +207,8 @@ public final class AdminServer implements AutoCloseable {
 
     private HttpServer listen(Router router, SocketAddress address) throws IOException {
         HttpServerOptions options = new HttpServerOptions()
+                // The HTTP port has no authentication, and no client needs HTTP/2, so its parser stays out of reach.
+                .setHttp2ClearTextEnabled(false)
                 .setMaxInitialLineLength(MAX_LINE)
                 .setIdleTimeout(address.isDomainSocket() ? SOCKET_IDLE_SECONDS : IDLE_SECONDS);
         HttpServer server = vertx.createHttpServer(options).requestHandler(router);
