@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.metrics;
 
 import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.link.LinkState;
@@ -82,6 +83,7 @@ final class MetricsPage {
                 | `validator` | Address of a validator node, as in `raftkms.toml`, or `relay:NAME` for a relay |
                 | `address` | Address of a consensus key, in hexadecimal |
                 | `kind` | `proposal`, `prevote`, `precommit`, `public_key`, `ping`, `raw` |
+                | `version` | Version of raftkms |
                 | `runtime` | `native`, `jvm` |
                 | `code` | [Reason code](messages.md#reason-codes) |
                 | `result` of a guess | `right`, `late`, `wrong` |
@@ -89,6 +91,7 @@ final class MetricsPage {
                 """);
         row(page, "`outcome`", words(RequestOutcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));
+        row(page, "`cause`", words(MissCause.values(), MissCause::word));
         row(page, "`phase`", words(SigningPhase.values(), SigningPhase::text));
         row(page, "`state` of a link", words(LinkState.values(), LinkState::text));
         row(page, "`state` of a [chain](formats.md#states-of-a-chain)", words(ChainState.values(), ChainState::word));
