@@ -41,8 +41,9 @@ class SudoTest {
     void makeHome() throws IOException {
         assumeTrue(Account.isRoot(), "only root can change its user");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        assumeTrue(
-                isReachable(directory) && isReachable(Path.of("").toAbsolutePath()), "the owner reaches the classes");
+        assertThat(isReachable(directory))
+                .as("other users can enter %s", directory)
+                .isTrue();
         home = privateDirectory("home");
         Files.setAttribute(home, "unix:uid", OWNER);
         ofCaller = privateDirectory("caller");
@@ -178,22 +179,33 @@ class SudoTest {
         return new Outcome(process.waitFor(), output);
     }
 
-    /** The JVM opens a jar when it first needs it, and the owner cannot enter root's Maven repository. */
+    /**
+     * The JVM opens a jar or a class file when it first needs it. The owner cannot enter root's Maven repository, nor a
+     * clone in a private home such as that of a CI runner, so these entries are copied.
+     */
     private String reachableClassPath() throws IOException {
         List<String> entries = new ArrayList<>();
         for (String entry : Pattern.compile(File.pathSeparator)
                 .splitAsStream(System.getProperty("java.class.path"))
                 .toList()) {
-            Path jar = Path.of(entry).toAbsolutePath();
-            Path copy = directory.resolve(entries.size() + ".jar");
+            Path original = Path.of(entry).toAbsolutePath();
+            Path copy = directory.resolve(entries.size() + "-" + original.getFileName());
             boolean hidden =
-                    Files.isRegularFile(jar) && !isReachable(jar.toRealPath().getParent());
+                    Files.exists(original) && !isReachable(original.toRealPath().getParent());
             if (hidden && Files.notExists(copy)) {
-                Files.copy(jar, copy);
+                copyTree(original.toRealPath(), copy);
             }
-            entries.add((hidden ? copy : jar).toString());
+            entries.add((hidden ? copy : original).toString());
         }
         return String.join(File.pathSeparator, entries);
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
     }
 
     private static boolean isReachable(Path place) throws IOException {
