@@ -8,7 +8,7 @@ runs:
         distribution: temurin
         java-version: "17"
         cache: maven
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: ~/nodes
         key: nodes-${{ github.job }}-${{ hashFiles('.ci/nodes', 'chaos-tests/**/NodeRelease.java', 'chaos-tests/*/go.sum', 'chaos-tests/*/*.go') }}
