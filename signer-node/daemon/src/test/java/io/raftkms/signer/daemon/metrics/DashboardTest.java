@@ -7,6 +7,8 @@ import io.raftkms.signer.Project;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +64,75 @@ class DashboardTest {
         }
         assertThat(ids).doesNotHaveDuplicates();
         assertThat(cells).allMatch(cell -> cell < cells.size());
+    }
+
+    /** Without a mapping for null, Grafana paints an empty panel in the color of its base threshold: green by default. */
+    @Test
+    void everyStatPanelWarnsWithoutData() {
+        assertThat(panels)
+                .filteredOn(panel -> panel.path("type").asText().equals("stat"))
+                .isNotEmpty()
+                .allSatisfy(panel -> {
+                    String title = panel.path("title").asText();
+                    assertThat(mappings(panel, "special"))
+                            .as(title)
+                            .filteredOn(
+                                    mapping -> mapping.path("match").asText().equals("null+nan"))
+                            .extracting(mapping -> mapping.at("/result/color").asText())
+                            .singleElement()
+                            .isIn("red", "orange");
+                    assertThat(panel.at("/fieldConfig/defaults/noValue").asText())
+                            .as(title)
+                            .isNotBlank();
+                    // The other modes hide the color or the text.
+                    assertThat(panel.at("/options/colorMode").asText())
+                            .as(title)
+                            .isIn("background", "value");
+                    assertThat(panel.at("/options/textMode").asText()).as(title).isIn("value", "value_and_name");
+                });
+    }
+
+    /** Members have no links of their own if relays serve all nodes. */
+    @Test
+    void linksPanelShowsTheLinksOfMembersAndRelays() {
+        assertThat(metrics(String.join("\n", panel("Links").findValuesAsText("expr"))))
+                .contains(MetricFamily.LINKS_BY_STATE.metricName(), MetricFamily.RELAY_LINKS_BY_STATE.metricName());
+    }
+
+    @Test
+    void onlyACertificateWithoutExpiryShowsATextInsteadOfATime() {
+        // RFC 5280 section 4.1.2.5 gives this date to a certificate that does not expire, such as an admitted relay's.
+        Duration ofAdmittedRelay =
+                Duration.between(Instant.parse("2026-01-01T00:00:00Z"), Instant.parse("9999-12-31T23:59:59Z"));
+        Duration century = Duration.ofDays(36_525);
+
+        assertThat(mappings(panel("Certificates expire in"), "range"))
+                .singleElement()
+                .satisfies(range -> {
+                    assertThat(range.path("from").asLong())
+                            .isBetween(
+                                    century.toSeconds(),
+                                    ofAdmittedRelay.minus(century).toSeconds());
+                    // Grafana 11.1 reads an upper bound of null as 0.
+                    assertThat(range.path("to").asLong()).isGreaterThan(ofAdmittedRelay.toSeconds());
+                    assertThat(range.at("/result/text").asText()).isNotBlank();
+                });
+    }
+
+    private JsonNode panel(String title) {
+        return panels.valueStream()
+                .filter(panel -> panel.path("title").asText().equals(title))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The options of each value mapping of this type. */
+    private static List<JsonNode> mappings(JsonNode panel, String type) {
+        return panel.at("/fieldConfig/defaults/mappings")
+                .valueStream()
+                .filter(mapping -> mapping.path("type").asText().equals(type))
+                .map(mapping -> mapping.path("options"))
+                .toList();
     }
 
     private static List<String> metrics(String text) {
