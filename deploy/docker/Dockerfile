@@ -24,6 +24,7 @@ COPY bin /opt/raftkms/bin
 COPY deploy/docker/probe /opt/raftkms/bin/
 COPY lib /opt/raftkms/lib
 RUN /opt/raftkms/bin/prepare
+COPY LICENSE THIRD-PARTY.txt /opt/raftkms/
 
 # The member writes only to its home directory, so run the container with --read-only.
 # VOLUME is omitted on purpose. A member without its home must exit, instead of starting on an empty anonymous volume.
