@@ -296,7 +296,7 @@ public final class RatisClusterMember implements ClusterMember {
         }
     }
 
-    private Optional<RunningRaft> raft() {
+    Optional<RunningRaft> raft() {
         return Optional.ofNullable(raft);
     }
 

@@ -151,7 +151,7 @@ final class RunningRaft {
         }
         purgeBehindSnapshot();
         StepDownWait.set(division, budget.afterStepDown());
-        gate.raftStarted(division);
+        gate.raftStarted(division, stateMachine);
         member.groups.raftStarted(GroupLog.of(division));
 
         view = new DivisionView(division, settings.members(), stateMachine::hasReplayed);

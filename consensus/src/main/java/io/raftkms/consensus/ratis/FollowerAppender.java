@@ -84,6 +84,14 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /** The streams that were open when the channels last left their connections; may be null. */
     private volatile AppendStreams outdated;
 
+    /**
+     * The newest request with entries, until its reply arrives; otherwise null. Unlike {@link #unanswered}, this has no
+     * time limit. Guarded by this object's monitor.
+     */
+    private Awaited awaited;
+
+    private record Awaited(AppendStreams streams, long callId) {}
+
     private volatile boolean away;
 
     private volatile long quicklyWritten = RaftLog.INVALID_LOG_INDEX;
@@ -357,6 +365,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
             int entries = request.getEntriesCount();
             if (entries > 0) {
+                awaited = new Awaited(streams, request.getServerRequest().getCallId());
                 getFollower().increaseNextIndex(request.getEntries(entries - 1).getIndex() + 1);
             }
         }
@@ -472,15 +481,51 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 follower.getErrorState().updateErrorCount(true);
                 LOG.debug("{} is missing earlier entries; it needs entry {}", getFollowerId(), reply.getNextIndex());
                 long asked = sent.map(Unanswered.Sent::firstEntry).orElse(RaftLog.INVALID_LOG_INDEX);
-                synchronized (this) {
-                    unanswered.drop();
-                    follower.setNextIndex(getNextIndexForInconsistency(asked, reply.getNextIndex()));
-                }
+                refused(reply, asked);
             }
             default -> throw new IllegalStateException("unexpected result " + reply.getResult());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         notifyLogAppender();
+    }
+
+    /**
+     * A follower also refuses entries that it has already committed. If their acknowledgement was lost, the commit index
+     * in the refusal is the only proof that the follower has them. That index is fsynced, unlike the one in a successful
+     * reply, which can be a copy of the leader's. It counts only up to this leader's own commit index, so the entries
+     * are the same on both members, and a refusal can never commit an entry.
+     */
+    private void refused(AppendEntriesReplyProto reply, long asked) {
+        FollowerInfo follower = getFollower();
+        long committed = Math.min(reply.getFollowerCommit(), getRaftLog().getLastCommittedIndex());
+        boolean more;
+        synchronized (this) {
+            stopAwaiting(reply);
+            unanswered.drop();
+            more = follower.updateMatchIndex(committed);
+            follower.setNextIndex(getNextIndexForInconsistency(asked, reply.getNextIndex()));
+        }
+        if (more) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    private synchronized void stopAwaiting(AppendEntriesReplyProto reply) {
+        if (awaited != null && awaited.callId() == reply.getServerReply().getCallId()) {
+            awaited = null;
+        }
+    }
+
+    /**
+     * Sends the last entry again if everything was sent, but no acknowledgement can arrive any more. A heartbeat
+     * acknowledges nothing. Without a new entry, a commit, a new member or a leadership transfer would wait forever.
+     */
+    private synchronized void resendIfUnacknowledged() {
+        boolean replyMayArrive = awaited != null && awaited.streams() == streams;
+        long lastSent = getFollower().getNextIndex() - 1;
+        if (!replyMayArrive && !followerHas(lastSent) && !hasAppendEntries()) {
+            getFollower().setNextIndex(lastSent);
+        }
     }
 
     private void succeeded(AppendEntriesReplyProto reply) {
@@ -497,6 +542,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             if (more) {
                 follower.updateNextIndex(reply.getMatchIndex() + 1);
             }
+            stopAwaiting(reply);
+            resendIfUnacknowledged();
         }
         if (more) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);

@@ -163,6 +163,14 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return super.startTransaction(entry, role);
     }
 
+    /**
+     * The index up to which the log is fsynced. It is -1 while a truncation is pending, because Ratis's flush index
+     * then still counts the entries that are being replaced. Takes no lock.
+     */
+    public long fsyncedIndex(RaftLog log) {
+        return logTasks.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
+    }
+
     /** The fail-stop for readers of the Raft vote file; see {@link SerialVoteFile#haltAfterWrite}. */
     public void haltForVoteFile(MessageCode fault, String detail, Throwable cause) {
         voteFailStop.halt(fault, detail, cause);

@@ -35,6 +35,11 @@ final class LogTasks {
         truncations.add(index);
     }
 
+    /** True from the moment that a truncation is queued until it has finished. */
+    boolean isTruncating() {
+        return !truncations.isEmpty();
+    }
+
     /** True if no task is running and no truncation is queued. */
     boolean isIdle() {
         return !running && truncations.isEmpty();

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -32,6 +33,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -60,6 +62,8 @@ import org.slf4j.LoggerFactory;
  *   <tr><th>check<th>allows<th>reason for its place in the order
  *   <tr><td>{@link DurableVoteRpc}<td>a Raft vote in a reply, once it is durable<td>outermost: no reply can bypass
  *       it
+ *   <tr><td>{@link FsyncedReplies}<td>an acknowledgement in a reply, once its entries are fsynced<td>must see every
+ *       later check that ends the call
  *   <tr><td>{@link CallerInterceptor}<td>calls from members<td>identifies the caller for all later checks
  *   <tr><td>{@link RevokedInterceptor}<td>messages while the caller's certificate is not revoked<td>needs the
  *       caller
@@ -83,6 +87,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     /** Two threads, so that a heartbeat rarely has to wait behind entries. */
     private static final int CONNECTION_THREADS = 2;
 
+    private static final Duration FSYNC_CHECKED_EVERY = Duration.ofMillis(2);
+
     private static final String APPEND_ENTRIES =
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
@@ -95,6 +101,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private final EventLoopGroup connections;
     private final EventLoopGroup unusedEndpoints =
             new DefaultEventLoopGroup(1, DaemonThreads.named("raft-closed-endpoint"));
+
+    private volatile LongSupplier fsyncedIndex = () -> RaftLog.INVALID_LOG_INDEX;
 
     public RaftGate(
             MemberId self,
@@ -110,6 +118,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
         this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
         this.checks = List.of(
+                new FsyncedReplies(() -> fsyncedIndex.getAsLong(), this::runLater),
                 new CallerInterceptor(roster, tls::isRevoked),
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),
@@ -124,8 +133,15 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     }
 
     /** Called once Raft is running. Entries that arrive earlier wait for this. */
-    public void raftStarted(RaftServer.Division division) {
+    public void raftStarted(RaftServer.Division division, LedgerStateMachine stateMachine) {
+        RaftLog log = division.getRaftLog();
+        fsyncedIndex = () -> stateMachine.fsyncedIndex(log);
         listenerTimer.raftStarted(division);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The task fails only if its call has ended.
+    private void runLater(Runnable task) {
+        connections.schedule(task, FSYNC_CHECKED_EVERY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

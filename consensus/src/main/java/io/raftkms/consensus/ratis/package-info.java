@@ -61,6 +61,13 @@
  *   <tr><td>{@code RaftGate.OneAtATimeInterceptor}<td>{@code RaftServerImpl.appendEntriesAsync} checks the term under
  *       its monitor and appends the entries after leaving it. A vote in between promises a log without them<td>the
  *       entries are handed to the log under the monitor
+ *   <tr><td>{@code FsyncedReplies}<td>{@code SegmentedRaftLog.appendImpl} does not wait for entries that the log
+ *       already has, so a follower acknowledges entries that are sent again before it has fsynced them<td>the reply
+ *       waits for the fsync of every entry that it acknowledges
+ *   <tr><td>{@code FollowerAppender.refused} and {@code resendIfUnacknowledged}<td>only a successful reply to entries
+ *       raises the match index, and {@code RaftServerImpl.checkInconsistentAppendEntries} refuses entries that the
+ *       follower has committed. After a lost reply, the match index stays behind until the next entry<td>the reply to a
+ *       heartbeat acknowledges the previous entry once it is fsynced
  *   <tr><td>{@code RaftGate.ListenerTimer} *, {@code MemberThreads.timers} *: names of the threads of
  *       {@code FollowerState}<td>{@code ServerState.updateConfiguration} makes a listener a follower and waits, under
  *       the monitor of {@code RaftServerImpl}, for its {@code FollowerState} to end. That thread may be waiting for the

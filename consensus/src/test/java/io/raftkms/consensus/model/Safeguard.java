@@ -9,7 +9,7 @@ enum Safeguard {
     LOG_COMPARED_IN_VOTE,
     /** A vote is durable before it is sent. DurableVoteRpc, VoteDirectoryFsync. */
     VOTE_FORCED,
-    /** A follower fsyncs entries before it acknowledges them. Ratis, SettingAssertions. */
+    /** A follower fsyncs entries before it acknowledges them. Ratis, SettingAssertions, FsyncedReplies. */
     FORCED_BEFORE_ACKNOWLEDGED,
     /** A leader counts itself only for entries that are durable on its own disk. Ratis, SettingAssertions. */
     LEADER_FORCED_BEFORE_COUNTED,

@@ -1,0 +1,105 @@
+package io.raftkms.consensus.ratis;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lets a follower's reply confirm only entries that are fsynced. Ratis waits for the fsync only if the request itself
+ * added the entries to the log. If the leader sends them again over a new stream, Ratis finds them in memory and
+ * acknowledges them immediately. The leader could then commit an entry that is on its own disk alone.
+ *
+ * <table>
+ *   <caption>Replies to entries and heartbeats</caption>
+ *   <tr><td>acknowledgement of entries<td>held back until they are fsynced; the usual acknowledgement never waits
+ *   <tr><td>refusal of entries that do not fit the log<td>sent with a commit index that is fsynced, because {@link
+ *       FollowerAppender} counts that index as acknowledged
+ *   <tr><td>any other reply<td>sent: it confirms no entry
+ * </table>
+ */
+@NullMarked
+final class FsyncedReplies implements ServerInterceptor {
+    private static final String APPEND_ENTRIES =
+            RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
+
+    private final LongSupplier fsyncedIndex;
+    private final Executor later;
+
+    /**
+     * @param fsyncedIndex the index up to which the log is known to be fsynced; must not block
+     * @param later runs a task after a short delay, because Ratis has no callback for an fsync
+     */
+    FsyncedReplies(LongSupplier fsyncedIndex, Executor later) {
+        this.fsyncedIndex = fsyncedIndex;
+        this.later = later;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        boolean appends = call.getMethodDescriptor().getFullMethodName().equals(APPEND_ENTRIES);
+        return next.startCall(appends ? new HoldingCall<>(call) : call, headers);
+    }
+
+    /** Never blocks, because a reply may be sent on the thread that reads from the network. */
+    private final class HoldingCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        /** Later replies may overtake these. The leader matches a reply to its request by the call id. */
+        private final Queue<R> held = new ArrayDeque<>();
+
+        HoldingCall(ServerCall<Q, R> call) {
+            super(call);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // The type of the message stays the same.
+        public synchronized void sendMessage(R message) {
+            AppendEntriesReplyProto reply = (AppendEntriesReplyProto) message;
+            if (reply.getResult() == AppendResult.INCONSISTENCY) {
+                long commit = Math.min(reply.getFollowerCommit(), fsyncedIndex.getAsLong());
+                super.sendMessage(
+                        (R) reply.toBuilder().setFollowerCommit(commit).build());
+            } else if (isFsynced(message)) {
+                super.sendMessage(message);
+            } else {
+                held.add(message);
+                if (held.size() == 1) {
+                    later.execute(this::sendHeld);
+                }
+            }
+        }
+
+        /** The match index is -1 in every reply that acknowledges no entry. */
+        private boolean isFsynced(R reply) {
+            return ((AppendEntriesReplyProto) reply).getMatchIndex() <= fsyncedIndex.getAsLong();
+        }
+
+        private synchronized void sendHeld() {
+            if (isCancelled()) {
+                held.clear();
+            }
+            while (!held.isEmpty() && isFsynced(held.element())) {
+                super.sendMessage(held.remove());
+            }
+            if (!held.isEmpty()) {
+                later.execute(this::sendHeld);
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            held.clear();
+            super.close(status, trailers);
+        }
+    }
+}
