@@ -24,6 +24,12 @@ public enum ProblemKind implements ProblemCode {
     CONFIGURATION,
     UPGRADE_UNFINISHED,
     STRAY_KEY,
+    /** A file of the audit log was deleted, renamed or changed. */
+    AUDIT_LOST,
+    /** At a start, the audit log could not be compared with its anchor. */
+    AUDIT_UNCHECKED,
+    /** The audit log cannot be written any more. */
+    AUDIT_FAILING,
     ROTATION,
     SLOW_SIGNING,
     NO_GUESSES,

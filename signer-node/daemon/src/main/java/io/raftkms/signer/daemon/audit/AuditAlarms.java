@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.audit;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.daemon.audit.AuditEvents.Conflict;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,12 @@ public final class AuditAlarms {
         if (!reason.equals(logged.put(what, reason))) {
             AuditLog.LOG.warn("audit: {}: {}; signing is unaffected", what, reason);
         }
+    }
+
+    /** Lines that had been written are gone, or may be. */
+    void removed(long lines, Problem warning) {
+        lost.addAndGet(lines);
+        AuditLog.LOG.warn("audit: {}", warning);
     }
 
     /** The chain and the anchor were written. */

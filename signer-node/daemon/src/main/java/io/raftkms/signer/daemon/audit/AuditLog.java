@@ -12,8 +12,11 @@ import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.daemon.audit.AuditEvents.AuditEvent;
 import io.raftkms.signer.daemon.audit.AuditWriter.AuditTail;
@@ -26,7 +29,9 @@ import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import io.raftkms.signer.signing.reason.Reason;
+import java.io.FileDescriptor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,6 +51,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The audit logs of all members grow together, so they must never be what fills the disks. Recording stops a little
  * above {@code floor_free_mb}, and continues when there is space again. Conflicts still raise their alarms meanwhile.
+ *
+ * <p>The same thread notices files that someone has removed, as {@link AuditWriter} describes: the open file within a
+ * second, and older files within ten.
  */
 public final class AuditLog implements AppliedObserver, DecisionListener, LinkEvents, AutoCloseable {
     /**
@@ -59,10 +67,18 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     /** Stands for the chain of an event that has none. No chain has this id. */
     private static final String NO_CHAIN = "";
 
+    /** Ends the thread's wait for the next tick. It takes no place in the queue. */
+    private static final Queued WAKE_UP = new Queued(NO_CHAIN, 0, (chain, alarm) -> {});
+
     private static final Duration CLOSE = Duration.ofSeconds(3);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
     private static final long CHECKPOINT = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long OLDER_FILES = TimeUnit.SECONDS.toNanos(10);
+
+    /** A watermark is longer than its header once it has a mark. */
+    private static final long EMPTY_WATERMARK_BYTES = 256;
 
     /** An event that wakes the thread belongs to a signature that is on its way, and writing it would slow that down. */
     private static final long LINGER_MILLIS = 10;
@@ -76,6 +92,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private final AuditOwner owner;
     private final Clock clock;
     private final long known;
+    private final boolean hadMarks;
     private final LongSupplier aboveFloor;
     private final BlockingQueue<Queued> queue = new LinkedBlockingQueue<>();
     private final SharedCapacity places;
@@ -85,6 +102,8 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     private volatile boolean ending;
     private volatile boolean lacksSpace;
+    private volatile boolean unwritable;
+    private volatile Optional<AuditLoss> loss = Optional.empty();
     private volatile AuditHead forced = AuditHead.NONE;
     // The rest belongs to the thread.
     private AuditWriter writer;
@@ -92,6 +111,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private long written;
     private long unreported;
     private long checkpointAt = System.nanoTime();
+    private long olderFilesAt = System.nanoTime();
     private long tickAt = System.nanoTime();
     private long hourAt = System.nanoTime();
 
@@ -112,6 +132,9 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         this.owner = owner;
         this.clock = clock;
         this.known = known;
+        DataDirectory data =
+                new DataDirectory(settings.directory().toAbsolutePath().getParent());
+        this.hadMarks = data.watermark().toFile().length() > EMPTY_WATERMARK_BYTES;
         this.places = new SharedCapacity(capacity);
     }
 
@@ -133,12 +156,19 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         return alarms;
     }
 
-    /** Present while recording is stopped for lack of space. */
+    /** Present while nothing is recorded, and for a while after a loss. Never touches the disk. */
     public Optional<Problem> warning() {
-        return lacksSpace
-                ? Optional.of(MessageCode.DISK_SPACE_LOW.seen(
-                        "the audit log has stopped recording, because its disk is almost full; signing is unaffected"))
-                : Optional.empty();
+        if (lacksSpace) {
+            return Optional.of(MessageCode.DISK_SPACE_LOW.seen(
+                    "the audit log has stopped recording, because its disk is almost full; signing is unaffected"));
+        }
+        if (unwritable) {
+            return Optional.of(ProblemKind.AUDIT_FAILING.seen(
+                    "the audit log cannot be written; signing is unaffected",
+                    "check the free space, and that the member's user owns " + settings.directory()
+                            + " and its files"));
+        }
+        return loss.flatMap(found -> found.warning(clock.instant()));
     }
 
     /** The last line that is durable. */
@@ -255,6 +285,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     @Override
     public void close() throws InterruptedException {
         ending = true;
+        queue.add(WAKE_UP);
         thread.join(CLOSE.toMillis());
         if (thread.isAlive()) {
             LOG.warn("audit: {} events were not written before shutdown", queue.size());
@@ -328,7 +359,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
                 TimeUnit.MILLISECONDS.sleep(LINGER_MILLIS);
             }
         }
-        if (event == null) {
+        if (event == null || event.equals(WAKE_UP)) {
             return null;
         }
         places.release(event.chainId(), event.places());
@@ -338,14 +369,20 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     /** Called once a second until it succeeds. */
     private boolean reopen() throws InterruptedException {
         try {
-            writer = AuditWriter.open(settings, owner, clock, opened ? "write_error" : "start");
+            AuditMemory memory = opened ? AuditMemory.of(forced) : AuditMemory.fromAnchor(settings.anchor(), hadMarks);
+            writer = AuditWriter.open(
+                    settings, owner, clock, opened ? "write_error" : "start", memory, FileDescriptor::sync);
             opened = true;
             forced = writer.forced();
+            reportLoss();
+            unwritable = false;
+            anchor(true);
             LOG.info("audit: head {} in {}", forced, settings.directory());
             measureSpace();
             return true;
         } catch (IOException e) {
             alarms.failed("cannot open the audit log in " + settings.directory(), e);
+            unwritable = opened || Files.exists(settings.anchor());
             if (!ending) {
                 TimeUnit.NANOSECONDS.sleep(SECOND);
             }
@@ -371,6 +408,12 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     private void tick() throws IOException {
         tickAt = System.nanoTime();
+        // First, because a directory that is gone has no free space, and a deleted file takes space while it is open.
+        writer.checkOpenFile();
+        if (tickAt - olderFilesAt >= OLDER_FILES) {
+            olderFilesAt = tickAt;
+            writer.checkOlderFiles();
+        }
         measureSpace();
         if (writer.needsCheckpoint() && tickAt - checkpointAt >= CHECKPOINT) {
             checkpointAt = tickAt;
@@ -389,16 +432,38 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         writer.force();
         written = 0;
         forced = writer.forced();
-        if (!forced.equals(before)) {
-            anchor();
+        reportLoss();
+        // Without new lines, the anchor is written only if someone has deleted or changed it.
+        if (!forced.equals(before)
+                || !AuditMemory.fromAnchor(settings.anchor(), hadMarks).head().equals(forced)) {
+            anchor(false);
         }
     }
 
-    /** The anchor may be on another disk, so its failure does not affect the chain. */
-    private void anchor() {
+    private void reportLoss() {
+        Optional<AuditLoss> newest = writer.loss();
+        if (newest.isPresent() && !newest.equals(loss)) {
+            newest.get()
+                    .warning(clock.instant())
+                    .ifPresent(warning -> alarms.removed(newest.get().lines(), warning));
+            loss = newest;
+        }
+    }
+
+    /**
+     * The anchor may be on another disk, so its failure does not affect the chain.
+     *
+     * @param durable only at an opening and at the end, so that running adds no fsync to the disk of the Raft log
+     */
+    private void anchor(boolean durable) {
         try {
             AuditAnchor.write(settings.anchor(), writer.forced());
-            alarms.recovered();
+            if (durable) {
+                DurableFiles.force(settings.anchor());
+                DurableFiles.forceDirectory(settings.anchor().toAbsolutePath().getParent());
+            } else {
+                alarms.recovered();
+            }
         } catch (IOException e) {
             alarms.failed("cannot write the anchor " + settings.anchor(), e);
         }
@@ -409,6 +474,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         alarms.failed("cannot write the audit log in " + settings.directory(), failure);
         if (writer != null) {
             writer.abandon();
+            forced = writer.forced();
             alarms.lost(written, "a write failed");
             unreported += written;
             written = 0;
@@ -422,11 +488,12 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             return;
         }
         try {
+            writer.checkOlderFiles();
             writer.resume();
             writeGapRecord();
             writer.append("closed", AuditEvents.fields());
             save();
-            anchor();
+            anchor(true);
             writer.close();
         } catch (IOException e) {
             alarms.failed("cannot close the audit log", e);

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
@@ -26,6 +28,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -34,9 +37,20 @@ import java.util.Optional;
  *
  * <p>After a failed fsync, Linux still shows the lines, but never writes them. Later lines would follow a hole, which
  * looks like tampering. So the writer cuts such lines off, and the next writer records the gap.
+ *
+ * <p>Operators delete files, and logrotate renames or truncates them. The chain then continues in a new file after the
+ * last line that was written, and not after the last line that is left. So the hole stays visible to every release,
+ * and closes if the files are put back. A {@code gap} line records what revealed the loss:
+ *
+ * <ul>
+ *   <li>at an opening, the files end before the {@link AuditMemory remembered head}, or have another line there;
+ *   <li>before a write, the path no longer leads to the open file, or the file has another size;
+ *   <li>the older files are smaller than the last {@code older_bytes} in the chain says.
+ * </ul>
  */
 public final class AuditWriter implements AutoCloseable {
     private static final int WRITTEN_AT = 64 * 1024;
+    private static final String OLDER_BYTES = "older_bytes";
 
     private final AuditSettings settings;
     private final AuditOwner owner;
@@ -46,10 +60,14 @@ public final class AuditWriter implements AutoCloseable {
 
     private FileOutputStream out;
     private AuditFile file;
+    private Object fileKey;
     private long fileBytes;
+    private long olderBytes;
     private long forcedBytes;
     private AuditHead head;
+    private AuditHead written;
     private AuditHead forced;
+    private Optional<AuditLoss> loss = Optional.empty();
     private long upto;
     private long said;
     private boolean unforced;
@@ -75,32 +93,46 @@ public final class AuditWriter implements AutoCloseable {
      *
      * @param why start or write_error
      */
-    static AuditWriter open(AuditSettings settings, AuditOwner owner, Clock clock, String why) throws IOException {
-        return open(settings, owner, clock, why, FileDescriptor::sync);
-    }
-
-    static AuditWriter open(AuditSettings settings, AuditOwner owner, Clock clock, String why, Fsync fsync)
+    static AuditWriter open(
+            AuditSettings settings, AuditOwner owner, Clock clock, String why, AuditMemory memory, Fsync fsync)
             throws IOException {
         AuditWriter writer = new AuditWriter(settings, owner, clock, fsync);
-        if (!Files.isDirectory(settings.directory())) {
-            DurableFiles.createDirectory(settings.directory());
-        }
-        AuditTail tail = AuditTail.of(AuditFile.in(settings.directory()));
-        writer.head = tail.head();
-        writer.forced = tail.head();
+        AuditTail tail = AuditTail.of(AuditFile.in(settings.directory()), memory.head());
+        AuditHead end = tail.formerEnd(memory.head());
+        boolean endIsLost = !end.equals(tail.head());
+        writer.head = end;
+        writer.written = end;
+        writer.forced = end;
         writer.upto = tail.upto();
         writer.said = tail.upto();
-        if (tail.isClean()) {
+        writer.loss = tail.loss();
+        // On a full disk, an earlier attempt has left the file for the next line, and each retry must not add another.
+        boolean hasNextFile =
+                tail.newest().filter(newest -> newest.firstSeq() > end.seq()).isPresent();
+        if (tail.isClean() && (!endIsLost || hasNextFile)) {
             writer.use(tail.newest().orElseThrow());
         } else {
             // The new file must not be durable before the lines that it follows.
-            if (tail.newest().isPresent()) {
+            if (tail.newest().isPresent() && tail.newest().get().size() > 0) {
                 DurableFiles.force(tail.newest().get().path());
             }
-            writer.use(AuditFile.next(settings.directory(), tail.head().seq() + 1));
+            writer.use(AuditFile.next(settings.directory(), end.seq() + 1));
         }
         try {
-            writer.append("opened", writer.opening(why, tail));
+            writer.olderBytes = writer.measureOlderFiles();
+            ObjectNode opening = writer.opening(why, tail);
+            memory.anchorFaultBeside(tail).ifPresent(fault -> opening.put("anchor", fault));
+            writer.add("opened", opening);
+            if (tail.contradicts()) {
+                writer.add("gap", gap("rewritten", memory.head()));
+            } else if (endIsLost) {
+                writer.add(
+                        "gap",
+                        gap("removed", end)
+                                .put("events", end.seq() - tail.head().seq()));
+            } else if (tail.olderFilesShrank()) {
+                writer.add("gap", gap("removed", end));
+            }
             writer.force();
             writer.retire();
         } catch (IOException e) {
@@ -108,6 +140,10 @@ public final class AuditWriter implements AutoCloseable {
             throw e;
         }
         return writer;
+    }
+
+    private static ObjectNode gap(String why, AuditHead head) {
+        return AuditEvents.fields().put("why", why).put("head", head.toString());
     }
 
     private ObjectNode opening(String why, AuditTail tail) {
@@ -127,19 +163,72 @@ public final class AuditWriter implements AutoCloseable {
                 .put("cluster", owner.clusterId())
                 .put("member", owner.member())
                 .put("version", owner.version())
-                .put("file", file.name());
+                .put("file", file.name())
+                .put(OLDER_BYTES, olderBytes);
     }
 
     private void use(AuditFile next) throws IOException {
+        if (!Files.isDirectory(settings.directory())) {
+            DurableFiles.createDirectory(settings.directory());
+        }
         if (!Files.exists(next.path())) {
             Files.createFile(
                     next.path(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            DurableFiles.forceDirectory(settings.directory());
         }
-        file = next;
-        fileBytes = Files.size(next.path());
-        forcedBytes = fileBytes;
+        // Even if they exist: a process can have ended before it made the names durable, and the anchor will rely on
+        // them.
+        DurableFiles.forceDirectory(settings.directory());
+        DurableFiles.forceDirectory(settings.directory().toAbsolutePath().getParent());
+        BasicFileAttributes found = Files.readAttributes(next.path(), BasicFileAttributes.class);
         out = new FileOutputStream(next.path().toFile(), true);
+        file = next;
+        fileKey = found.fileKey();
+        forcedBytes = found.size();
+        fileBytes = forcedBytes + pending.size();
+    }
+
+    private long measureOlderFiles() throws IOException {
+        return file.bytesBefore(AuditFile.in(settings.directory()));
+    }
+
+    /** Continues in a new file if the open one was deleted, renamed or changed. The pending lines go there too. */
+    void checkOpenFile() throws IOException {
+        if (isInPlace()) {
+            return;
+        }
+        ObjectNode gap = gap("removed", written).put("events", written.seq() - file.firstSeq() + 1);
+        // A renamed file can be put back, so its lines must be durable before those that follow them.
+        sync();
+        forced = written;
+        out.close();
+        use(AuditFile.next(settings.directory(), written.seq() + 1));
+        olderBytes = measureOlderFiles();
+        add("opened", opening("removed"));
+        add("gap", gap);
+    }
+
+    private boolean isInPlace() throws IOException {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file.path(), BasicFileAttributes.class);
+            return Objects.equals(found.fileKey(), fileKey) && found.size() == fileBytes - pending.size();
+        } catch (NoSuchFileException gone) {
+            return false;
+        }
+    }
+
+    /** Records a loss if the older files have shrunk. Looks at every file, so call it rarely. */
+    void checkOlderFiles() throws IOException {
+        checkOpenFile();
+        long expected = olderBytes;
+        olderBytes = measureOlderFiles();
+        if (olderBytes < expected) {
+            add("gap", gap("removed", head).put(OLDER_BYTES, olderBytes));
+        }
+    }
+
+    /** The newest loss that this writer has recorded, or has found in the newest file. */
+    Optional<AuditLoss> loss() {
+        return loss;
     }
 
     /** The last line, written or not. */
@@ -195,8 +284,16 @@ public final class AuditWriter implements AutoCloseable {
             skipped++;
             return;
         }
-        AuditLine.Encoded line =
-                AuditLine.after(head, clock.instant().truncatedTo(ChronoUnit.MILLIS), upto, kind, fields);
+        add(kind, fields);
+        if (pending.size() >= WRITTEN_AT) {
+            write();
+        }
+    }
+
+    /** Adds a line even while recording is stopped: files are most often deleted when the disk is full. */
+    private void add(String kind, ObjectNode fields) {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        AuditLine.Encoded line = AuditLine.after(head, now, upto, kind, fields);
         byte[] bytes = line.bytes();
         if (bytes.length > AuditLine.MAX_BYTES) {
             throw new IllegalArgumentException("an audit line is too long: " + bytes.length + " bytes");
@@ -206,15 +303,15 @@ public final class AuditWriter implements AutoCloseable {
         said = upto;
         unforced = true;
         fileBytes += bytes.length;
-        if (pending.size() >= WRITTEN_AT) {
-            write();
-        }
+        loss = AuditLoss.of(now, kind, fields).or(this::loss);
     }
 
     private void write() throws IOException {
         if (pending.size() > 0) {
+            checkOpenFile();
             pending.writeTo(out);
             pending.reset();
+            written = head;
         }
     }
 
@@ -243,13 +340,14 @@ public final class AuditWriter implements AutoCloseable {
             }
             throw e;
         }
-        forcedBytes = fileBytes;
+        forcedBytes = fileBytes - pending.size();
     }
 
     private void rotate() throws IOException {
         out.close();
+        olderBytes += fileBytes;
         use(AuditFile.next(settings.directory(), head.seq() + 1));
-        append("opened", opening("rotation"));
+        add("opened", opening("rotation"));
         force();
         retire();
     }
@@ -271,13 +369,15 @@ public final class AuditWriter implements AutoCloseable {
             due.put(files.get(i), last.get());
         }
         for (Map.Entry<AuditFile, AuditHead> old : due.entrySet()) {
-            append(
+            olderBytes -= old.getKey().size();
+            add(
                     "retired",
                     AuditEvents.fields()
                             .put("file", old.getKey().name())
                             .put("first_seq", old.getKey().firstSeq())
                             .put("last_seq", old.getValue().seq())
-                            .put("last_hash", old.getValue().hash()));
+                            .put("last_hash", old.getValue().hash())
+                            .put(OLDER_BYTES, olderBytes));
             force();
             Files.deleteIfExists(old.getKey().path());
             DurableFiles.forceDirectory(settings.directory());
@@ -349,9 +449,27 @@ public final class AuditWriter implements AutoCloseable {
      * @param upto its log index
      * @param torn the bytes after the last newline of the newest file that is not empty
      * @param damage any other damage in the newest file
+     * @param contradicts whether another line has the number of the remembered head
+     * @param olderFilesShrank whether the files before the last line's file are smaller than the chain says
+     * @param loss the newest loss that the last line's file records
      */
     public record AuditTail(
-            Optional<AuditFile> newest, AuditHead head, long upto, Optional<TornLine> torn, Optional<String> damage) {
+            Optional<AuditFile> newest,
+            AuditHead head,
+            long upto,
+            Optional<TornLine> torn,
+            Optional<String> damage,
+            boolean contradicts,
+            boolean olderFilesShrank,
+            Optional<AuditLoss> loss) {
+
+        /** The last line that is known to have been durable, whether or not a file still has it. */
+        AuditHead formerEnd(AuditHead remembered) {
+            AuditHead end = remembered.seq() > head.seq() ? remembered : head;
+            // A file is created only after the lines before it are durable. Its name does not tell their hash.
+            long named = newest.map(file -> file.firstSeq() - 1).orElse(0L);
+            return named > end.seq() ? new AuditHead(named, AuditHead.NONE.hash()) : end;
+        }
 
         /** Whether lines may be added to the newest file. */
         boolean isClean() {
@@ -390,16 +508,24 @@ public final class AuditWriter implements AutoCloseable {
         }
 
         /** Reads the newest file, and an older one only if no newer one holds a line. */
-        public static AuditTail of(List<AuditFile> files) throws IOException {
+        public static AuditTail of(List<AuditFile> files, AuditHead remembered) throws IOException {
             if (files.isEmpty()) {
-                return new AuditTail(Optional.empty(), AuditHead.NONE, -1, Optional.empty(), Optional.empty());
+                return new AuditTail(
+                        Optional.empty(),
+                        AuditHead.NONE,
+                        -1,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        false,
+                        Optional.empty());
             }
             int number = files.size() - 1;
-            Scan newest = new Scan(files.get(number));
+            Scan newest = new Scan(files.get(number), remembered);
             Scan scan = newest;
             Optional<TornLine> torn = newest.torn;
             while (scan.last == null && number > 0) {
-                scan = new Scan(files.get(--number));
+                scan = new Scan(files.get(--number), remembered);
                 torn = torn.isPresent() ? torn : scan.torn;
             }
             return new AuditTail(
@@ -407,17 +533,25 @@ public final class AuditWriter implements AutoCloseable {
                     scan.last == null ? AuditHead.NONE : scan.last.head(),
                     scan.last == null ? -1 : scan.last.upto(),
                     torn,
-                    newest.damage);
+                    newest.damage,
+                    scan.contradicts,
+                    scan.file.bytesBefore(files) < scan.olderBytes,
+                    scan.loss);
         }
 
         /** What one file holds. */
         private static final class Scan {
             private final AuditFile file;
+            private final AuditHead remembered;
             private AuditLine last;
+            private boolean contradicts;
+            private long olderBytes;
+            private Optional<AuditLoss> loss = Optional.empty();
             private Optional<TornLine> torn = Optional.empty();
             private Optional<String> damage = Optional.empty();
 
-            Scan(AuditFile file) throws IOException {
+            Scan(AuditFile file, AuditHead remembered) throws IOException {
+                this.remembered = remembered;
                 this.file = file;
                 file.forEachLine(this::take);
             }
@@ -433,6 +567,13 @@ public final class AuditWriter implements AutoCloseable {
                         note(raw, "it does not follow the line before it");
                     }
                     last = line;
+                    contradicts |= line.head().seq() == remembered.seq()
+                            && !line.head().equals(remembered);
+                    loss = AuditLoss.of(line.time(), line.kind(), line.fields()).or(() -> loss);
+                    // Earlier releases delete old files without writing the size.
+                    if (line.fields().has(OLDER_BYTES) || line.kind().equals("retired")) {
+                        olderBytes = line.fields().path(OLDER_BYTES).asLong();
+                    }
                 } catch (AuditFormatException e) {
                     note(raw, e.getMessage());
                 }

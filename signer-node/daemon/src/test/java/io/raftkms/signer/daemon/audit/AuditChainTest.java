@@ -39,6 +39,7 @@ import io.raftkms.signer.home.audit.AuditVerification.AuditVerdict;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
+import java.io.FileDescriptor;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
@@ -52,11 +53,14 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,8 +141,12 @@ class AuditChainTest {
         return entries;
     }
 
+    private AuditWriter open(AuditWriter.Fsync fsync) throws IOException {
+        return AuditWriter.open(settings, OWNER, CLOCK, "start", AuditMemory.of(AuditHead.NONE), fsync);
+    }
+
     private AuditHead write(List<AppliedEntry> entries) throws IOException {
-        try (AuditWriter writer = AuditWriter.open(settings, OWNER, CLOCK, "start")) {
+        try (AuditWriter writer = open(FileDescriptor::sync)) {
             for (AppliedEntry entry : entries) {
                 AuditEvents.applied(entry).write(writer, conflicts::add);
                 writer.force();
@@ -295,6 +303,65 @@ class AuditChainTest {
         }
     }
 
+    /**
+     * An anchor can reach the disk at once, while the chain keeps only what was fsynced and a part of the rest. The
+     * anchor can also be older, or empty. This covers a rotation and the retention.
+     */
+    @Test
+    void powerFailureAtAnyFsyncIsNoLossWhateverTheAnchorKept() throws IOException {
+        settings = keeping(1_500, 2);
+        List<Map<Path, byte[]>> disks = new ArrayList<>();
+        List<AuditHead> anchors = new ArrayList<>();
+        AtomicReference<AuditWriter> running = new AtomicReference<>();
+        try (AuditWriter writer = open(ignored -> {
+            Map<Path, byte[]> disk = new HashMap<>();
+            for (AuditFile file : AuditFile.in(settings.directory())) {
+                disk.put(file.path(), Files.readAllBytes(file.path()));
+            }
+            disks.add(disk);
+            anchors.add(running.get() == null ? AuditHead.NONE : running.get().forced());
+        })) {
+            running.set(writer);
+            for (AppliedEntry entry : decisions(5)) {
+                AuditEvents.applied(entry).write(writer, conflicts::add);
+                writer.force();
+            }
+        }
+        assertThat(kinds()).contains("retired");
+
+        for (int at = 1; at < disks.size(); at++) {
+            for (String anchor : List.of(anchors.get(at) + "\n", anchors.get(at - 1) + "\n", "\0".repeat(70))) {
+                for (double kept : new double[] {0, 0.5, 1}) {
+                    restore(disks.get(at - 1), disks.get(at), kept);
+                    Files.writeString(settings.anchor(), anchor);
+                    AuditMemory memory = AuditMemory.fromAnchor(settings.anchor(), true);
+                    try (AuditWriter next = AuditWriter.open(settings, OWNER, CLOCK, "start", memory, file -> {})) {
+                        next.checkOlderFiles();
+                        assertThat(next.loss())
+                                .as("fsync %s, kept %s", at, kept)
+                                .isEmpty();
+                    }
+                    assertThat(verify().findings())
+                            .as("fsync %s, kept %s", at, kept)
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    /** Leaves the durable bytes of each file, and this share of those that were written after them. */
+    private void restore(Map<Path, byte[]> durable, Map<Path, byte[]> written, double kept) throws IOException {
+        for (AuditFile file : AuditFile.in(settings.directory())) {
+            Files.delete(file.path());
+        }
+        for (Map.Entry<Path, byte[]> file : written.entrySet()) {
+            int safe = durable.getOrDefault(file.getKey(), new byte[0]).length;
+            Files.write(
+                    file.getKey(),
+                    Arrays.copyOf(file.getValue(), safe + (int) (kept * (file.getValue().length - safe))));
+        }
+    }
+
     /** @param left the bytes that each failed attempt to open the log leaves in its file */
     @ParameterizedTest
     @ValueSource(strings = {"0", "40", "0 0", "40 0", "0 40", "40 200 0"})
@@ -344,7 +411,7 @@ class AuditChainTest {
     @Test
     void linesOfAFailedFsyncAreNotContinued() throws IOException {
         AtomicBoolean full = new AtomicBoolean();
-        AuditWriter writer = AuditWriter.open(settings, OWNER, CLOCK, "start", file -> {
+        AuditWriter writer = open(file -> {
             if (full.getAndSet(false)) {
                 throw new IOException("No space left on device");
             }
@@ -498,7 +565,7 @@ class AuditChainTest {
     @Test
     void snapshotThatSkipsEntriesIsAGap() throws IOException {
         write(decisions(2));
-        try (AuditWriter writer = AuditWriter.open(settings, OWNER, CLOCK, "start")) {
+        try (AuditWriter writer = open(FileDescriptor::sync)) {
             AuditEvents.restored(3).write(writer, conflicts::add);
             AuditEvents.restored(50).write(writer, conflicts::add);
         }

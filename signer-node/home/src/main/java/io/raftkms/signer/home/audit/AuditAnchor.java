@@ -12,9 +12,13 @@ import java.util.Optional;
 /**
  * The head of a chain, kept outside of the chain: one line, {@code SEQ:HASH}. A chain that was cut off at its end is
  * consistent in itself; only a comparison with the anchor shows the cut. The anchor is replaced each second without an
- * fsync, after the chain has had one, so it is never ahead of the chain.
+ * fsync, after the chain has had one, so it is never ahead of the chain. A power failure can leave it behind or empty,
+ * but not missing, because each opening of the chain makes it durable.
  */
 public final class AuditAnchor {
+    /** In an opening line: the anchor had no content, which a power failure explains. */
+    public static final String EMPTY = "empty";
+
     private static final int MAX_BYTES = 256;
 
     private AuditAnchor() {}

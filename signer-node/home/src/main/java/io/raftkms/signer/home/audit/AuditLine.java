@@ -148,6 +148,11 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         return false;
     }
 
+    /** Whether a line with this content says that written lines were removed or replaced. */
+    public static boolean recordsRemoval(String kind, ObjectNode fields) {
+        return kind.equals("gap") && fields.has("head");
+    }
+
     /** The line as it stands in the file, without the newline. */
     public String text() {
         return new String(encode(), StandardCharsets.UTF_8).stripTrailing();
@@ -214,8 +219,31 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
             return path.getFileName().toString();
         }
 
+        /** In bytes; 0 if the file is gone. */
+        public long size() throws IOException {
+            try {
+                return Files.size(path);
+            } catch (NoSuchFileException gone) {
+                return 0;
+            }
+        }
+
+        /** The total size of the files that come before this one in the sorted list. */
+        public long bytesBefore(List<AuditFile> files) throws IOException {
+            long bytes = 0;
+            for (int i = 0; i < files.size() && !files.get(i).equals(this); i++) {
+                bytes += files.get(i).size();
+            }
+            return bytes;
+        }
+
+        /** Does not open an empty file, which logrotate may have created for another user. */
+        private InputStream open() throws IOException {
+            return Files.size(path) == 0 ? InputStream.nullInputStream() : Files.newInputStream(path);
+        }
+
         public void forEachLine(Consumer<RawLine> lines) throws IOException {
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
+            try (InputStream in = new BufferedInputStream(open(), 1 << 16)) {
                 for (Optional<RawLine> line = next(in, 1);
                         line.isPresent();
                         line = next(in, line.get().number() + 1)) {
@@ -225,7 +253,7 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         }
 
         public Optional<RawLine> firstLine() throws IOException {
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(path))) {
+            try (InputStream in = new BufferedInputStream(open())) {
                 return next(in, 1);
             }
         }

@@ -22,7 +22,8 @@ import java.util.List;
  *     description can fail too</td></tr>
  * <tr><td>an empty file</td><td>a gap if it is the newest file and its name fits</td></tr>
  * <tr><td>the end cut off, or everything rewritten from some line to the end</td><td>only a head
- *     that was kept elsewhere</td></tr>
+ *     that was kept elsewhere. A member that finds this continues after that head, or records it in a gap
+ *     line</td></tr>
  * </table>
  */
 public final class AuditVerification {
@@ -49,6 +50,9 @@ public final class AuditVerification {
     private String file = "";
     private long number;
     private int matchedHeads;
+
+    /** The log index that the chain covered when it last recorded a loss. The lost lines may have covered more. */
+    private long uptoAtLoss = Long.MIN_VALUE;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared or shared
     private record Fragment(AuditFile file, long line, byte[] bytes) {
@@ -219,13 +223,16 @@ public final class AuditVerification {
                     gap("the member itself found damage: "
                             + fields.path("damage").asText());
                 }
+                if (fields.has("anchor")) {
+                    openedWithoutAnchor(line, fields.path("anchor").asText());
+                }
             }
             case "retired" -> {
                 // It need not be the last such line: a crash can come between the line and the deletion.
                 startRetired |= fields.path("last_seq").asLong(-1) == start.seq()
                         && fields.path("last_hash").asText().equals(start.hash());
             }
-            case "gap" -> gap(missing(fields));
+            case "gap" -> recordedGap(line);
             default -> {}
         }
         for (AuditHead head : heads) {
@@ -238,11 +245,46 @@ public final class AuditVerification {
         }
     }
 
-    private static String missing(JsonNode gap) {
+    private void openedWithoutAnchor(AuditLine line, String fault) {
+        if (fault.equals(AuditAnchor.EMPTY)) {
+            notes.add("at " + line.time() + " the anchor was empty, as after a power failure, so the member could"
+                    + " not compare the audit log with it");
+            return;
+        }
+        uptoAtLoss = line.upto();
+        gap(
+                line.head().seq() == 1
+                        ? "the member had run before, but found neither an audit log nor an anchor: they were"
+                                + " removed, or the audit log was turned off"
+                        : "the anchor was " + fault + ", so lines before this one may have been removed");
+    }
+
+    /** Removed lines leave a hole, which is the finding. Rewritten lines leave only this record. */
+    private void recordedGap(AuditLine line) {
+        JsonNode fields = line.fields();
+        if (AuditLine.recordsRemoval(line.kind(), line.fields())) {
+            uptoAtLoss = line.upto();
+        }
+        if (fields.path("why").asText().equals("rewritten")) {
+            found("at " + line.time() + " the member found that the audit log does not match its saved head "
+                    + fields.path("head").asText() + ": the audit log was rewritten or replaced");
+        } else {
+            gap(missing(line));
+        }
+    }
+
+    private String missing(AuditLine line) {
+        JsonNode gap = line.fields();
         return switch (gap.path("why").asText()) {
+            case "removed" ->
+                "at " + line.time() + " the member found that a file was deleted, renamed or changed; the head was "
+                        + gap.path("head").asText();
             case "snapshot" ->
                 "log entries " + gap.path("from_index").asLong() + " to "
-                        + gap.path("to_index").asLong() + " were received as a snapshot, without their decisions";
+                        + gap.path("to_index").asLong()
+                        + (gap.path("from_index").asLong() == uptoAtLoss + 1
+                                ? " are not recorded; removed lines may have had them"
+                                : " were received as a snapshot, without their decisions");
             case "low_space" -> "the member stopped recording here, because its disk was almost full";
             default -> "up to " + gap.path("events").asLong() + " events before it were lost";
         };

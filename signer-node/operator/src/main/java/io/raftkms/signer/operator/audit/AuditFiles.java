@@ -105,11 +105,15 @@ public record AuditFiles(Path directory, Optional<Path> anchor) {
         try {
             try {
                 givenHeads.forEach(text -> heads.add(AuditHead.parse(text)));
-                if (kept.isPresent()) {
-                    AuditAnchor.read(kept.get()).ifPresent(heads::add);
-                }
             } catch (IllegalArgumentException e) {
                 throw malformed.apply(String.valueOf(e.getMessage()));
+            }
+            if (kept.isPresent()) {
+                try {
+                    AuditAnchor.read(kept.get()).ifPresent(heads::add);
+                } catch (IllegalArgumentException e) {
+                    throw malformed.apply("the anchor " + kept.get() + " is damaged: " + e.getMessage());
+                }
             }
             return AuditVerification.of(directory, heads);
         } catch (IOException e) {

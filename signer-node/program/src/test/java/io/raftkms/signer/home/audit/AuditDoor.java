@@ -29,7 +29,7 @@ public final class AuditDoor {
     /** Reads a directory of audit files, both as a start does to continue it, and as the commands do. */
     public static void directory(Path audit) throws Exception {
         AuditTail.lastIndex(audit);
-        AuditTail.of(AuditFile.in(audit));
+        AuditTail.of(AuditFile.in(audit), AuditHead.NONE);
         AuditReader.read(audit, AuditLine::summary);
     }
 
