@@ -13,7 +13,7 @@ final class Disks {
 
     private static final int FIRST_REFUSAL = 20;
     private static final int LAST_REFUSAL = 29;
-    /** Exit code if the data directory cannot be locked: an operator has to repair the environment first. */
+    /** Exit code if the data directory is empty or cannot be locked: the environment must be repaired first. */
     private static final int UNUSABLE_EXIT = 14;
 
     private final ContainerCluster cluster;
@@ -81,9 +81,12 @@ final class Disks {
     private void refusedAndPutBack(String member) throws IOException, InterruptedException {
         int code = cluster.awaitEnd(member);
         String data = home(member) + "/data";
+        cluster.keeper().run("test -z \"$(ls -A " + data + ")\"");
         cluster.keeper().run("rm -rf " + data + "; cp -a /kept " + data);
         cluster.start(member);
-        assertRefused(member, code);
+        if (code != UNUSABLE_EXIT) {
+            throw new IllegalStateException(member + " ended with " + code + " on an empty data directory");
+        }
     }
 
     /**

@@ -97,13 +97,19 @@ class OldStateLifecycle {
     @Test
     @Order(1)
     void aLostVolumeHasNoIdentity() throws Exception {
-        refused("RK-2010", 20, "There is no identity file at …", OldStateLifecycle::empty);
+        refused("RK-1406", 14, "holds no files of a member… replace the member", OldStateLifecycle::empty);
+    }
+
+    @Test
+    @Order(1)
+    void stateWithoutItsIdentityIsRefusedForSafety() throws Exception {
+        refused("RK-2010", 20, "There is no identity file at …", data -> Files.delete(data.resolve("identity.json")));
     }
 
     @Test
     @Order(1)
     void aVolumeThatIsNotMountedIsNoNewMember() throws Exception {
-        refused("RK-2010", 20, "There is no identity file at … If a volume is not mounted", Workplace::remove);
+        refused("RK-1406", 14, "does not exist… If a volume is not mounted", Workplace::remove);
     }
 
     @Test
@@ -296,7 +302,9 @@ class OldStateLifecycle {
 
         Program.Outcome outcome = failingStart();
 
-        assertThat(outcome.errors()).contains("\n" + code + " ", "To do: ").containsSubsequence(says.split("…"));
+        assertThat("\n" + outcome.errors())
+                .contains("\n" + code + " ", "To do: ")
+                .containsSubsequence(says.split("…"));
         assertThat(outcome.exitCode()).isEqualTo(exit);
         putBack();
         return outcome.errors();

@@ -558,6 +558,17 @@ public enum MessageCode implements ProblemCode {
             "Address cannot be bound",
             "The listen address does not belong to this host, or this user is not allowed to use the port.",
             "Set `bind` in [cluster] or `listen` in [http] to an address of this host, and use a port above 1023."),
+    VOLUME_MISSING(
+            1406,
+            ExitCode.ENVIRONMENT,
+            "Home or data missing",
+            "The member's home or its data directory is missing, is empty, or is a link whose target does not exist."
+                    + " `raftkms start` creates neither, because a member that lost its data must not rejoin with"
+                    + " empty state.",
+            "If a volume is not mounted, mount it. A service then starts by itself. If the path is wrong, correct"
+                    + " it. If the data is lost, stop the service and replace the member: see"
+                    + " docs/members.md#replace-a-member, or docs/recover.md#a-single-member if there is no other"
+                    + " member. If this host never had a member, see docs/start.md."),
     SOCKET_IN_USE(
             1403,
             ExitCode.ENVIRONMENT,

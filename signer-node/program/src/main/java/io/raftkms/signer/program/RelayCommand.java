@@ -202,7 +202,8 @@ public final class RelayCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
                     file + " does not exist",
-                    "specify the relay's configuration file with -c. To create a relay's home, use" + " `"
+                    "if the relay's home is on a volume that is not mounted, mount the volume. Otherwise, specify the"
+                            + " relay's configuration file with -c. To create a relay's home, use `"
                             + Remedy.named("relay init") + "` or `" + Remedy.named("cluster relay add") + "`");
         }
         ConfigurationReading reading = ConfigurationFile.readRelay(file);

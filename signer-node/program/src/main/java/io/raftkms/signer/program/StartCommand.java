@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.SerialFilter;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.RaftkmsCommand;
@@ -43,7 +44,7 @@ import sun.misc.Signal;
         exitCodeList = {
             ExitHelp.OK + "shut down normally",
             ExitHelp.WRONG_USAGE,
-            "10-19:fix the configuration, files or environment first",
+            "10-19:fix the configuration, files or environment first; after 14, a restart can help",
             "20-29:the member refused to run for safety, or the disk failed: do not restart it" + " automatically",
             "30-39:the member stopped itself: restart it"
         })
@@ -66,9 +67,13 @@ public final class StartCommand extends BaseCommand {
     }
 
     private int serve() throws MemberFaultException, KeyFaultException, InterruptedException {
+        MissingVolume.requireHome(config.file());
         ConfigurationReading.Valid read = config.load();
         Configuration configuration = read.configuration();
         HomePath.requireUsable(configuration.home());
+        if (!new ConfiguredFiles(configuration, environment.clock()).awaitsInit()) {
+            MissingVolume.requireData(new DataDirectory(configuration.dataDirectory()));
+        }
         LogSetup.apply(configuration.log(), root.verbose());
         ConfigurationCheck.notices(read, environment)
                 .forEach(notice -> LOG.info(ConfigurationCheck.note(configuration.file(), notice)));

@@ -316,13 +316,13 @@ class BadInputTest {
 
     static Stream<Row> states() {
         return Stream.of(
-                start("no identity", home -> Files.delete(home.data("identity.json")), "RK-2010", 20, "raftkms init"),
+                start("no identity", BadInputTest::stateWithoutIdentity, "RK-2010", 20, "raftkms init"),
                 start(
                         "no data directory",
                         BadInputTest::withoutData,
-                        "RK-2010",
-                        20,
-                        "data/identity.json… If a volume is not mounted"),
+                        "RK-1406",
+                        14,
+                        "data does not exist… If a volume is not mounted… If the data is lost"),
                 start("file for a data directory", BadInputTest::fileForData, "RK-1404", 14, " is not a directory. "),
                 start(
                         "empty identity",
@@ -540,6 +540,8 @@ class BadInputTest {
         CommandRun early = CommandRun.at(NOW, home, "start");
         assertThat(CommandRun.at(NOW, home, "init", home.toString()).exitCode()).isZero();
         Files.delete(home.resolve("data/identity.json"));
+        CommandRun unmounted = CommandRun.at(NOW, home, "start");
+        Files.createDirectory(home.resolve("data/raft"));
         CommandRun lost = CommandRun.at(NOW, home, "start");
 
         assertThat(List.of(early, lost)).allSatisfy(run -> {
@@ -548,6 +550,8 @@ class BadInputTest {
         });
         assertThat(early.err()).endsWith("raftkms init " + home + "\n");
         assertThat(lost.err()).doesNotContain("raftkms init");
+        assertThat(unmounted.exitCode()).isEqualTo(14);
+        assertThat(unmounted.err()).startsWith("RK-1406 ").doesNotContain("raftkms init");
     }
 
     @Test
@@ -618,6 +622,11 @@ class BadInputTest {
     private static void editedIdentity(Home home) throws IOException {
         Path file = home.data("identity.json");
         Home.write(file, Files.readString(file).replace("\"a\"", "\"b\""));
+    }
+
+    private static void stateWithoutIdentity(Home home) throws IOException {
+        Files.delete(home.data("identity.json"));
+        Files.createDirectory(home.data("raft"));
     }
 
     private static void withoutData(Home home) throws IOException {

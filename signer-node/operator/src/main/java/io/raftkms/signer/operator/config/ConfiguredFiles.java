@@ -343,8 +343,11 @@ public final class ConfiguredFiles {
     }
 
     /** Whether the home has never belonged to a member, like a directory of tmkms before {@code init}. */
-    boolean awaitsInit() {
+    public boolean awaitsInit() {
+        boolean linksToMissingVolume =
+                Files.isSymbolicLink(configuration.dataDirectory()) && Files.notExists(configuration.dataDirectory());
         return configuration.cluster().isEmpty()
+                && !linksToMissingVolume
                 && Files.notExists(configuration.dataDirectory().resolve("identity.json"))
                 && Files.notExists(new DataDirectory(configuration.dataDirectory()).raft())
                 && Files.notExists(configuration.home().resolve(SignedHeights.FILE))

@@ -1,0 +1,143 @@
+package io.raftkms.signer.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** A start before the volume of the home or of its data is mounted. */
+@NullMarked
+@Timeout(30)
+class MissingVolumeTest {
+    /** What can be at the place of a volume that is not mounted. */
+    enum Layout {
+        NOTHING,
+        EMPTY_DIRECTORY,
+        LOST_AND_FOUND,
+        HIDDEN_FILE,
+        NESTED_MOUNT_POINT,
+        DEAD_LINK,
+        LINK_TO_EMPTY_DIRECTORY;
+
+        Path create(Path place, Path elsewhere) throws IOException {
+            return switch (this) {
+                case NOTHING -> place;
+                case EMPTY_DIRECTORY -> Files.createDirectory(place);
+                case LOST_AND_FOUND ->
+                    Files.createFile(
+                            Files.createDirectories(place.resolve("lost+found")).resolve("#12"));
+                case HIDDEN_FILE ->
+                    Files.createFile(Files.createDirectory(place).resolve(".profile"));
+                case NESTED_MOUNT_POINT -> Files.createDirectories(place.resolve("data"));
+                case DEAD_LINK -> Files.createSymbolicLink(place, elsewhere);
+                case LINK_TO_EMPTY_DIRECTORY -> Files.createSymbolicLink(place, Files.createDirectory(elsewhere));
+            };
+        }
+    }
+
+    @TempDir
+    private Path directory;
+
+    private Path home;
+
+    @BeforeEach
+    void memberWithoutData() throws IOException {
+        home = directory.resolve("home");
+        assertThat(CommandRun.in(directory, "init", "home").exitCode()).isZero();
+        String key = home.resolve("secrets/cosmoshub-4-consensus.key").toString();
+        assertThat(CommandRun.in(home, "softsign", "keygen", key).exitCode()).isZero();
+        Files.move(home.resolve("data"), directory.resolve("volume"));
+    }
+
+    /** A start that gets past these checks changes settings of its process, which here is the process of the tests. */
+    @AfterEach
+    void restoreTheProcess() throws Exception {
+        Thread.setDefaultUncaughtExceptionHandler(null);
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        new ContextInitializer(context).autoConfig();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void missingDataIsRetriedAndNothingIsCreated(Layout layout) throws IOException {
+        layout.create(home.resolve("data"), directory.resolve("mnt"));
+
+        assertRetried("home/raftkms.toml");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void missingHomeIsRetriedAndNothingIsCreated(Layout layout) throws IOException {
+        layout.create(directory.resolve("late"), directory.resolve("mnt"));
+
+        assertRetried("late/raftkms.toml");
+        assertRetried("late/a/raftkms.toml");
+    }
+
+    @Test
+    void linkedConfigurationIsRetried() throws IOException {
+        Files.createSymbolicLink(home.resolve("linked.toml"), directory.resolve("mnt/raftkms.toml"));
+
+        assertRetried("home/linked.toml");
+    }
+
+    @Test
+    void homeWithLinkedDataIsNotTakenForADirectoryOfTmkms() throws IOException {
+        Path single = Files.createDirectory(directory.resolve("single"));
+        Files.writeString(single.resolve("tmkms.toml"), "[[chain]]\nid = \"c\"\n");
+        Files.createSymbolicLink(single.resolve("data"), directory.resolve("mnt"));
+
+        assertRetried("single/tmkms.toml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run.json", "peers.json", "watermark", "raft"})
+    void partOfTheStateIsRefusedForSafety(String name) throws IOException {
+        Files.createFile(Files.createDirectory(home.resolve("data")).resolve(name));
+
+        CommandRun run = CommandRun.in(directory, "start", "-c", "home/raftkms.toml");
+
+        assertThat(run.err()).startsWith("RK-2010 ");
+        assertThat(run.exitCode()).isEqualTo(20);
+    }
+
+    @Test
+    void wrongFileNameInAHomeIsNotRetried() {
+        CommandRun run = CommandRun.in(directory, "start", "-c", "home/raftkms.tom");
+
+        assertThat(run.err()).startsWith("RK-1001 ");
+        assertThat(run.exitCode()).isEqualTo(11);
+    }
+
+    private void assertRetried(String configuration) throws IOException {
+        List<Path> before = files();
+
+        CommandRun run = CommandRun.in(directory, "start", "-c", configuration);
+
+        assertThat(run.err()).startsWith("RK-1406 ").hasLineCount(3);
+        assertThat(run.exitCode()).isEqualTo(14);
+        assertThat(files()).isEqualTo(before);
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.sorted().toList();
+        }
+    }
+}
