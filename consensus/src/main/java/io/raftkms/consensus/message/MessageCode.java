@@ -1447,7 +1447,8 @@ public enum MessageCode implements ProblemCode {
             "Audit log was modified",
             "The hash chain is broken at the file and line shown. Lines were changed, removed or added."
                     + " Signing is not affected.",
-            "Keep the files unchanged, and compare them with the audit logs of the other members. Check"
+            "If logrotate or a clean-up job has removed a file, put it back, and exclude data/audit from that job."
+                    + " Otherwise keep the files unchanged, and compare them with the audit logs of the other members. Check"
                     + " who had access to the files."),
     DATA_DAMAGED(
             2802,
