@@ -54,6 +54,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
 
     private final Optional<Problem> unreadable;
     private volatile Set<String> names = Set.of();
+    private String lastFailure = "";
 
     /** @param blocking writes the file */
     public RevokedRelays(ClusterMember member, DataDirectory data, Executor blocking) {
@@ -151,6 +152,22 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
 
     @Override
     public CompletableFuture<Boolean> answer(MemberId caller, Set<String> list) {
-        return CompletableFuture.runAsync(() -> add(list), blocking).handle((stored, failure) -> failure == null);
+        return CompletableFuture.supplyAsync(() -> addFrom(caller, list), blocking);
+    }
+
+    /** The caller repeats its list every second, so the same failure is logged only once. */
+    private synchronized boolean addFrom(MemberId caller, Set<String> list) {
+        try {
+            add(list);
+            lastFailure = "";
+            return true;
+        } catch (CommandException failed) {
+            String why = failed.failures().get(0).detail();
+            if (!why.equals(lastFailure)) {
+                LOG.error("cannot store the revoked relays that member {} has sent: {}", caller.name(), why);
+            }
+            lastFailure = why;
+            return false;
+        }
     }
 }

@@ -2,6 +2,10 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ServedCall;
@@ -13,9 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The list of revoked relays on one member, and how it reaches the others. */
 class RevokedRelaysTest {
@@ -69,6 +75,27 @@ class RevokedRelaysTest {
 
         assertThat(reply).isEqualTo(STORED);
         assertThat(data.resolve("revoked-relays")).hasContent("own\ntheirs\n");
+    }
+
+    @Test
+    void listThatCannotBeWrittenIsNotConfirmedAndIsLoggedOnce() throws IOException {
+        RevokedRelays revoked = started();
+        Path obstacle = Files.createDirectories(data.resolve("revoked-relays/obstacle"));
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(RevokedRelays.class);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            assertThat(revoked.answer(FakeMember.B, Set.of("stolen"))).isCompletedWithValue(false);
+            assertThat(revoked.answer(FakeMember.C, Set.of("stolen"))).isCompletedWithValue(false);
+            assertThat(lines.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.ERROR);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        Files.delete(obstacle);
+        Files.delete(obstacle.getParent());
+        assertThat(revoked.answer(FakeMember.B, Set.of("stolen"))).isCompletedWithValue(true);
     }
 
     @Test
