@@ -565,7 +565,8 @@ public enum MessageCode implements ProblemCode {
             "The member's home or its data directory is missing, is empty, or is a link whose target does not exist."
                     + " `raftkms start` creates neither, because a member that lost its data must not rejoin with"
                     + " empty state.",
-            "If a volume is not mounted, mount it. A service then starts by itself. If the path is wrong, correct"
+            "If the member's own volume is not mounted, mount it. A service then starts by itself, so never mount a"
+                    + " backup or a snapshot, and stop the service before you move files there. If the path is wrong, correct"
                     + " it. If the data is lost, stop the service and replace the member: see"
                     + " docs/members.md#replace-a-member, or docs/recover.md#a-single-member if there is no other"
                     + " member. If this host never had a member, see docs/start.md."),

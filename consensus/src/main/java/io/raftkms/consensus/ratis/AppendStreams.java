@@ -30,6 +30,7 @@ final class AppendStreams {
     private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> entries;
     private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> heartbeats;
     private boolean over;
+    private volatile boolean repliesAreFsynced;
 
     /** Receives events from both calls. */
     interface Listener {
@@ -68,6 +69,11 @@ final class AppendStreams {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
+                    public void onHeaders(Metadata headers) {
+                        repliesAreFsynced = headers.containsKey(FsyncedReplies.HEADER);
+                    }
+
+                    @Override
                     public void onMessage(AppendEntriesReplyProto reply) {
                         call.request(1);
                         listener.answered(reply);
@@ -85,6 +91,11 @@ final class AppendStreams {
                 },
                 new Metadata());
         call.request(1);
+    }
+
+    /** True once the follower has said that it acknowledges an entry that is sent again only after its fsync. */
+    boolean repliesAreFsynced() {
+        return repliesAreFsynced;
     }
 
     /** True if another message can be sent without being queued. */

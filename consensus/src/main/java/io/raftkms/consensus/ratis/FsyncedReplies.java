@@ -30,6 +30,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class FsyncedReplies implements ServerInterceptor {
+    /** Tells the leader that this follower holds its acknowledgements back. Version 0.3.0 does not. */
+    static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("raftkms-fsynced-replies", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final String APPEND_ENTRIES =
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
@@ -59,6 +63,12 @@ final class FsyncedReplies implements ServerInterceptor {
 
         HoldingCall(ServerCall<Q, R> call) {
             super(call);
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {
+            headers.put(HEADER, "yes");
+            super.sendHeaders(headers);
         }
 
         @Override
