@@ -186,14 +186,12 @@ public final class ExportCommands implements RouteGroup {
      * signature could be made for another signer.
      */
     CompletableFuture<ByteString> requireKey(KeyId key, ExportFormat format) {
-        Optional<ByteString> bytes = member.ledger()
-                .key(key)
-                .flatMap(state -> state.recent().at(state.mark()))
-                .map(Reservation::signBytes);
-        return format.isNodeFile() && bytes.isPresent()
+        Optional<Reservation> last =
+                member.ledger().key(key).flatMap(state -> state.recent().at(state.mark()));
+        return format.isNodeFile() && last.isPresent()
                 ? sign(
                         key,
-                        bytes.get(),
+                        last.get(),
                         member.ledger().key(key).orElseThrow().sealed() ? "the key is sealed" : "nothing was sealed")
                 : CompletableFuture.completedFuture(ByteString.EMPTY);
     }
@@ -215,8 +213,8 @@ public final class ExportCommands implements RouteGroup {
             return CompletableFuture.completedFuture(
                     report(key, format, file, already, file.nodeFile(format, Optional.empty())));
         }
-        ByteString bytes = file.signBytes().get();
-        return sign(key, bytes, "the key is now sealed; run the same command later to get the file")
+        Reservation last = new Reservation(file.at(), file.signBytes().get());
+        return sign(key, last, "the key is now sealed; run the same command later to get the file")
                 .thenApply(signature -> report(key, format, file, already, proven(key, format, file, signature)));
     }
 
@@ -236,8 +234,8 @@ public final class ExportCommands implements RouteGroup {
         }
     }
 
-    private CompletableFuture<ByteString> sign(KeyId key, ByteString bytes, String then) {
-        return keys.sign(key, bytes).handle((signature, failure) -> {
+    private CompletableFuture<ByteString> sign(KeyId key, Reservation reservation, String then) {
+        return keys.sign(key, reservation).handle((signature, failure) -> {
             if (failure != null) {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 throw new CommandException(

@@ -102,8 +102,8 @@ final class AdminSide {
                         startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("plan"))),
                         startup.clock()),
                 cluster::auditOverride);
-        ExportSignatures signatures =
-                new ExportSignatures(keys, startup.configuration().tls(), startup.random());
+        ExportSignatures signatures = new ExportSignatures(
+                keys::find, member::ledger, startup.configuration().tls(), startup.random());
         Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(
                 startup.configuration().home(),
                 key,

@@ -74,7 +74,7 @@ class TmkmsRoundTripTest {
                     member,
                     ledger,
                     "cluster",
-                    (asked, bytes) -> KEY.sign(bytes, Duration.ofSeconds(1)),
+                    (asked, reserved) -> KEY.sign(reserved.signBytes(), Duration.ofSeconds(1)),
                     bundle -> new byte[0],
                     () -> CompletableFuture.completedFuture(null),
                     asked -> ExitRule.Home.ORDINARY,
