@@ -1,11 +1,14 @@
 package io.raftkms.protocol.files;
 
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -83,6 +86,16 @@ public final class ExpandedKey implements AutoCloseable {
             throw new IllegalStateException("the key was wiped");
         }
         return scalar.clone();
+    }
+
+    /** Splits the key into {@code count} shares, of which {@code threshold} can sign. */
+    public List<KeyShare> split(int threshold, int count, SecureRandom random) {
+        byte[] copy = scalar();
+        try {
+            return Shares.splitScalar(copy, threshold, count, random);
+        } finally {
+            Arrays.fill(copy, (byte) 0);
+        }
     }
 
     @Override

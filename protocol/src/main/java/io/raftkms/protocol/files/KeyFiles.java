@@ -78,6 +78,13 @@ public final class KeyFiles {
         return same || expanded.map(ExpandedKey::publicKey).equals(Optional.of(key));
     }
 
+    /** Returns whether the content is an encrypted key or an encrypted share file. */
+    public static boolean isEncrypted(byte[] content) throws FileFormatException {
+        return ShareFile.isShareFile(content)
+                ? ShareFile.parse(content).salt().isPresent()
+                : EncryptedKeyFile.isEncryptedKey(content);
+    }
+
     private static boolean hasPrivateKeyField(byte[] content) {
         return ForeignText.indexOf(content, "\"priv_key\"".getBytes(StandardCharsets.US_ASCII)) >= 0;
     }

@@ -6,9 +6,12 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.MlDsa65;
 import io.raftkms.protocol.Secp256k1;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import javax.security.auth.Destroyable;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -117,6 +120,17 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
             return publicKey(type, secret).orElseThrow();
         } finally {
             Arrays.fill(secret, (byte) 0);
+        }
+    }
+
+    /** Splits an Ed25519 key into {@code count} shares, of which {@code threshold} can sign. */
+    public List<KeyShare> split(int threshold, int count, SecureRandom random) {
+        requireEd25519();
+        byte[] seed = copy();
+        try {
+            return Shares.split(seed, threshold, count, random);
+        } finally {
+            Arrays.fill(seed, (byte) 0);
         }
     }
 

@@ -129,7 +129,7 @@ public record ValidatorSettings(
         Optional<IdentityKey> identity = Optional.empty();
         if (address instanceof ValidatorAddress.Tcp) {
             try (SecretSeed seed = address.isNoise() ? identities.readShared(secretKey) : identities.read(secretKey)) {
-                identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
+                identity = Optional.of(IdentityKeyFile.keyOf(seed));
             }
         }
         return link(identity, mode, network);

@@ -3,9 +3,11 @@ package io.raftkms.signer.admin.api;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A key or a share on its way to one member. Whoever has used it calls {@link #wipe}.
@@ -27,7 +29,7 @@ public record KeyPayload(
         long generation,
         List<String> publicShares,
         String splitId) {
-    public static final String SPLIT_ID = "[0-9a-f]{32}";
+    private static final String SPLIT_ID = "[0-9a-f]{32}";
 
     public KeyPayload {
         publicKey = ConsensusPublicKey.ofHex(String.valueOf(publicKey)).hex();
@@ -62,8 +64,33 @@ public record KeyPayload(
         return new KeyPayload(key.hex(), null, threshold, 0, 0, List.of(), null);
     }
 
+    /** Returns the id of a split, or null if the file's content is anything else. */
+    public static String splitIdIn(byte[] content) {
+        String id = new String(content, StandardCharsets.US_ASCII);
+        return id.matches(SPLIT_ID) ? id : null;
+    }
+
     public ConsensusPublicKey key() {
         return ConsensusPublicKey.ofHex(publicKey);
+    }
+
+    /** Returns false for an empty share file. */
+    public boolean hasSecret() {
+        return secret != null;
+    }
+
+    public int secretLength() {
+        return secret.length;
+    }
+
+    /** Returns a copy of the whole key, which the caller destroys. Returns nothing if the bytes are not a valid key. */
+    public Optional<SecretSeed> toSeed() {
+        return SecretSeed.of(key().type(), secret);
+    }
+
+    /** @throws IllegalArgumentException if the payload is not a valid share */
+    public KeyShare toShare() {
+        return KeyShare.of(key(), threshold, index, generation, secret);
     }
 
     /** For people and the audit log. */

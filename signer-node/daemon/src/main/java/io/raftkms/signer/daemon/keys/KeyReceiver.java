@@ -150,7 +150,7 @@ public final class KeyReceiver {
                     inventory = store.inventory();
                 }
                 boolean share = payload.threshold() != null;
-                boolean converts = payload.secret() != null
+                boolean converts = payload.hasSecret()
                         && isDefinedAs(payload.key(), !share)
                         && holding(payload.key(), !share, inventory, opened).isPresent();
                 if (!converts) {
@@ -210,7 +210,7 @@ public final class KeyReceiver {
                                 + (chain.threshold() == null ? "as a whole key" : "as a threshold key"));
             }
         }
-        if (payload.secret() == null && using.isEmpty() && inventory.deleted().contains(address(payload))) {
+        if (!payload.hasSecret() && using.isEmpty() && inventory.deleted().contains(address(payload))) {
             throw refusal(payload, DELETED);
         }
     }
@@ -218,7 +218,7 @@ public final class KeyReceiver {
     /** This member's own operator may import a share into a pushed file that has none. */
     private boolean fillsEmptyFile(MemberId caller, KeyPayload payload, Optional<KeyHolding> present) {
         return caller.equals(member.self())
-                && payload.secret() != null
+                && payload.hasSecret()
                 && payload.threshold() != null
                 && Files.exists(store.shareFile(payload.key()))
                 && present.filter(held -> held.index() == 0 && held.threshold() != null)
@@ -235,7 +235,7 @@ public final class KeyReceiver {
         }
         boolean same = (held.threshold() == null) == (payload.threshold() == null)
                 && (payload.threshold() == null
-                        || payload.secret() == null
+                        || !payload.hasSecret()
                         || (payload.threshold().equals(held.threshold())
                                 && held.index() == payload.index()
                                 && held.publicShares().contains(hex(share(payload)))));
@@ -254,14 +254,13 @@ public final class KeyReceiver {
     private void write(MemberId caller, KeyPayload payload, PushedKeyWriter writer, boolean fills)
             throws KeyFaultException {
         if (payload.threshold() == null) {
-            try (SecretSeed seed =
-                    SecretSeed.of(payload.key().type(), payload.secret()).orElseThrow(() -> mismatch(payload))) {
+            try (SecretSeed seed = payload.toSeed().orElseThrow(() -> mismatch(payload))) {
                 if (!seed.publicKey().equals(payload.key())) {
                     throw mismatch(payload);
                 }
                 writer.store(seed);
             }
-        } else if (payload.secret() == null) {
+        } else if (!payload.hasSecret()) {
             writer.store(payload.key(), payload.threshold(), List.of(), false);
         } else {
             KeyShare share = share(payload);
@@ -279,8 +278,7 @@ public final class KeyReceiver {
 
     private static KeyShare share(KeyPayload payload) throws KeyFaultException {
         try {
-            return KeyShare.of(
-                    payload.key(), payload.threshold(), payload.index(), payload.generation(), payload.secret());
+            return payload.toShare();
         } catch (IllegalArgumentException e) {
             throw mismatch(payload);
         }

@@ -52,7 +52,7 @@ final class LinkIdentities {
             identity = create(file);
         } else {
             try (SecretSeed seed = noise ? files.readShared(file) : files.read(file)) {
-                identity = IdentityKey.fromSeed(seed.copy());
+                identity = IdentityKeyFile.keyOf(seed);
             }
         }
         read.putIfAbsent(file, identity);
@@ -63,7 +63,7 @@ final class LinkIdentities {
         try (SecretSeed seed = SecretSeed.random(random)) {
             files.create(file, seed);
             LOG.info("created {}, the identity key for links", file);
-            return IdentityKey.fromSeed(seed.copy());
+            return IdentityKeyFile.keyOf(seed);
         } catch (KeyFaultException e) {
             LOG.warn("links over tcp:// use an identity key that changes with every start: {}", e.getMessage());
             return inMemory;

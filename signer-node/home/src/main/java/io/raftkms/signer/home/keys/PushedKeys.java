@@ -7,11 +7,9 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.files.EncryptedKeyFile;
-import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.KeyFiles;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.KeyPayload;
@@ -26,7 +24,6 @@ import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -155,9 +152,7 @@ public final class PushedKeys {
     /** Null if the share was not pushed by a split. */
     public String splitId(ConsensusPublicKey key) {
         try {
-            String id = secrets.readUnchecked(
-                    splitFile(key), FileKind.KEY_SHARE, bytes -> new String(bytes, StandardCharsets.US_ASCII));
-            return id.matches(KeyPayload.SPLIT_ID) ? id : null;
+            return secrets.readUnchecked(splitFile(key), FileKind.KEY_SHARE, KeyPayload::splitIdIn);
         } catch (KeyFaultException none) {
             return null;
         }
@@ -218,13 +213,7 @@ public final class PushedKeys {
     }
 
     boolean isEncrypted(Path file) throws KeyFaultException {
-        return secrets.readUnchecked(file, FileKind.CONSENSUS_KEY, PushedKeys::isEncrypted);
-    }
-
-    private static boolean isEncrypted(byte[] content) throws FileFormatException {
-        return ShareFile.isShareFile(content)
-                ? ShareFile.parse(content).salt().isPresent()
-                : EncryptedKeyFile.isEncryptedKey(content);
+        return secrets.readUnchecked(file, FileKind.CONSENSUS_KEY, KeyFiles::isEncrypted);
     }
 
     /** Everything in the directory, also the ids of splits. */

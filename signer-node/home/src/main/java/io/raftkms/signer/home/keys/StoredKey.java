@@ -4,18 +4,15 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
-import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
-import io.raftkms.protocol.files.SoftsignFormat;
-import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -84,8 +81,9 @@ public record StoredKey(
         StoredKey unread = new StoredKey(origin, settings, expected, Optional.empty(), false, 0, 0, Optional.empty());
         StoredKey found = unread;
         try {
-            found = secrets.readUnchecked(
-                    unread.path(), unread.isShare() ? FileKind.KEY_SHARE : FileKind.CONSENSUS_KEY, unread::parsed);
+            found = settings instanceof SoftsignSettings whole
+                    ? unread.readWhole(whole, secrets)
+                    : unread.readShare(secrets);
             if (origin == KeyOrigin.PUSHED && !found.address.equals(expected)) {
                 return unread.with(Failure.of(
                         MessageCode.KEY_DAMAGED, "the key in " + unread.path() + " does not match the file name"));
@@ -97,30 +95,33 @@ public record StoredKey(
         }
     }
 
-    private StoredKey parsed(byte[] content) throws FileFormatException {
-        if (settings instanceof SoftsignSettings whole) {
-            return parsedWhole(whole, content);
-        }
-        ShareFile file = ShareFile.parse(content);
-        if (file.salt().isEmpty()) {
-            file.shares(Optional.empty());
+    private StoredKey readShare(SecretFile secrets) throws KeyFaultException {
+        ShareFile file = secrets.readUnchecked(path(), FileKind.KEY_SHARE, ShareFile::parse);
+        try {
+            if (file.salt().isEmpty()) {
+                file.shares(Optional.empty());
+            }
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(path(), e);
         }
         return of(settings, Optional.of(file.publicKey()), file.salt().isPresent(), file.threshold(), file.index());
     }
 
-    private StoredKey parsedWhole(SoftsignSettings whole, byte[] content) throws FileFormatException {
-        if (EncryptedKeyFile.isEncryptedKey(content)) {
-            return of(whole, EncryptedKeyFile.parse(content).publicKey().or(whole::publicKey), true, 0, 0);
-        }
+    private StoredKey readWhole(SoftsignSettings whole, SecretFile secrets) throws KeyFaultException {
         // The name of a pushed file does not show the type of its key, on which the format depends.
-        SoftsignFormat format = origin != KeyOrigin.PUSHED
-                ? whole.format()
-                : content.length > 0 && content[0] == '{' ? SoftsignFormat.JSON : SoftsignFormat.BASE64;
-        try (SecretSeed seed = SoftsignKey.parse(format, content)) {
-            KeySettings opening = new SoftsignSettings(
-                    whole.name(), whole.chainIds(), format, whole.path(), whole.passphraseFile(), whole.publicKey());
-            return of(opening, Optional.of(seed.publicKey()), false, 0, 0);
+        SoftsignKeyFile.Summary file = new SoftsignKeyFile(secrets)
+                .inspect(path(), isPushed() ? Optional.empty() : Optional.of(whole.format()));
+        if (file.plainFormat().isEmpty()) {
+            return of(whole, file.publicKey().or(whole::publicKey), true, 0, 0);
         }
+        KeySettings opening = new SoftsignSettings(
+                whole.name(),
+                whole.chainIds(),
+                file.plainFormat().get(),
+                whole.path(),
+                whole.passphraseFile(),
+                whole.publicKey());
+        return of(opening, file.publicKey(), false, 0, 0);
     }
 
     private StoredKey of(

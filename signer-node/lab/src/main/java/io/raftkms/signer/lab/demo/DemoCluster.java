@@ -2,7 +2,6 @@ package io.raftkms.signer.lab.demo;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
@@ -15,6 +14,7 @@ import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.host.MemberProcess;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -68,8 +68,7 @@ public final class DemoCluster implements AutoCloseable {
     static Path newKey(Path base, SecureRandom random) throws IOException {
         Path keyFile = base.resolve("priv_validator_key.json");
         try (SecretSeed seed = SecretSeed.random(random)) {
-            byte[] content = new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode();
-            SecretFile.ofThisProcess().create(keyFile, content);
+            new SoftsignKeyFile(SecretFile.ofThisProcess()).createJson(keyFile, seed, false);
         } catch (KeyFaultException e) {
             throw new IOException(e.getMessage(), e);
         }

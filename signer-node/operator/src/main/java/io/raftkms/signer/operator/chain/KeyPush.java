@@ -361,7 +361,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
                 ? 60
                 : 300
                         + payload.publicKey().length()
-                        + 2 * payload.secret().length
+                        + 2 * payload.secretLength()
                         + 70 * payload.publicShares().size();
     }
 

@@ -6,7 +6,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ExpandedKey;
-import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.signer.admin.api.FileChain;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
@@ -156,7 +155,7 @@ final class TmkmsChains implements OldSigner {
         GivenKey key;
         try {
             Optional<ExpandedKey> expanded = file.format() == SoftsignFormat.BASE64
-                    ? secrets.readUnchecked(path, FileKind.CONSENSUS_KEY, bytes -> ExpandedKey.parse(bytes, true))
+                    ? new SoftsignKeyFile(secrets).readExpanded(path, true)
                     : Optional.empty();
             key = expanded.isPresent()
                     ? GivenKey.expanded(expanded.get(), threshold, false)

@@ -83,8 +83,7 @@ public final class ShareFiles {
     }
 
     private static List<ShareFile> split(Path in, int threshold, int count, ShareMaker maker) throws KeyFaultException {
-        Optional<ExpandedKey> expanded = SecretFile.ofThisProcess()
-                .readUnchecked(in, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, false));
+        Optional<ExpandedKey> expanded = Softsign.files().readExpanded(in, false);
         if (expanded.isPresent()) {
             try (ExpandedKey key = expanded.get()) {
                 return maker.split(key, threshold, count);

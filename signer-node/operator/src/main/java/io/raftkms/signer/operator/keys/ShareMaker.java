@@ -9,13 +9,11 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -45,22 +43,12 @@ public record ShareMaker(boolean encrypt, @Nullable Path passphraseFile, SecureR
                     "only Ed25519 keys can be split, but this is a " + key.type() + " key; nothing was written",
                     "Omit --threshold, and give every member the whole key.");
         }
-        byte[] seed = key.copy();
-        try {
-            return files(Shares.split(seed, threshold, count, random));
-        } finally {
-            Arrays.fill(seed, (byte) 0);
-        }
+        return files(key.split(threshold, count, random));
     }
 
     /** The same for a key without a seed, such as one that was combined from Horcrux shards. */
     public List<ShareFile> split(ExpandedKey key, int threshold, int count) throws KeyFaultException {
-        byte[] scalar = key.scalar();
-        try {
-            return files(Shares.splitScalar(scalar, threshold, count, random));
-        } finally {
-            Arrays.fill(scalar, (byte) 0);
-        }
+        return files(key.split(threshold, count, random));
     }
 
     private List<ShareFile> files(List<KeyShare> shares) throws KeyFaultException {

@@ -2,7 +2,6 @@ package io.raftkms.signer.operator.keys;
 
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.Passphrase;
-import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.protocol.files.SoftsignFormat;
@@ -16,7 +15,6 @@ import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -83,17 +81,11 @@ public record Softsign(SecureRandom random, Function<String, RuntimeException> u
     /** Writes a priv_validator_key.json, for CometBFT or with {@code amino} for gno.land. */
     public KeyFacts export(Path in, Path out, boolean amino) throws KeyFaultException {
         try (SecretSeed seed = files().readAnyForm(in)) {
-            PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed.publicKey(), seed);
             require(
                     !amino || seed.type() == KeyType.ED25519,
                     "--format amino is only for ed25519 keys, but this is a " + seed.type() + " key");
-            byte[] content = amino ? key.encodeAmino() : key.encode();
-            try {
-                SecretFile.ofThisProcess().create(out, content);
-            } finally {
-                Arrays.fill(content, (byte) 0);
-            }
-            return KeyFacts.of(key.publicKey());
+            files().createJson(out, seed, amino);
+            return KeyFacts.of(seed.publicKey());
         }
     }
 

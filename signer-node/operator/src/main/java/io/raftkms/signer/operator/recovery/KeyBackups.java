@@ -6,7 +6,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.ExpandedKey;
-import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
@@ -92,8 +91,7 @@ final class KeyBackups implements AutoCloseable {
     }
 
     private boolean readExpanded(Path file) throws KeyFaultException {
-        Optional<ExpandedKey> found = SecretFile.ofThisProcess()
-                .readUnchecked(file, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, false));
+        Optional<ExpandedKey> found = new SoftsignKeyFile(SecretFile.ofThisProcess()).readExpanded(file, false);
         found.ifPresent(key -> {
             try (key) {
                 scalars.computeIfAbsent(key.publicKey(), any -> key.scalar());

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.secretconnection.IdentityKey;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -13,6 +14,16 @@ public final class IdentityKeyFile {
 
     public IdentityKeyFile(SecretFile files) {
         this.files = files;
+    }
+
+    /** Returns the identity key of a seed, which still belongs to the caller. */
+    public static IdentityKey keyOf(SecretSeed seed) {
+        byte[] bytes = seed.copy();
+        try {
+            return IdentityKey.fromSeed(bytes);
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+        }
     }
 
     /**

@@ -1,11 +1,14 @@
 package io.raftkms.signer.signing.keys;
 
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.ExpandedKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ImportedKey;
 import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.files.SoftsignKey;
@@ -21,6 +24,14 @@ import java.util.Optional;
 public final class SoftsignKeyFile {
     /** The content of a key file. Exactly one of the two fields is present. */
     private record KeyFileContent(Optional<SecretSeed> seed, Optional<EncryptedKeyFile> encrypted) {}
+
+    /**
+     * What a key file shows without a passphrase.
+     *
+     * @param publicKey empty if an encrypted file does not name its key
+     * @param plainFormat empty if the file is encrypted
+     */
+    public record Summary(Optional<ConsensusPublicKey> publicKey, Optional<SoftsignFormat> plainFormat) {}
 
     private final SecretFile files;
     private final KeyOpener opener;
@@ -92,6 +103,25 @@ public final class SoftsignKeyFile {
         return read(file, FileKind.CONSENSUS_KEY, passphraseFile, content -> SoftsignKey.parse(format, content));
     }
 
+    /** Returns the key if the file holds an expanded key, which the caller closes. Does not check the permissions. */
+    public Optional<ExpandedKey> readExpanded(Path file, boolean usedByTmkms) throws KeyFaultException {
+        return files.readUnchecked(file, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, usedByTmkms));
+    }
+
+    /** Does not check the permissions. If no format is given, the file's first character decides. */
+    public Summary inspect(Path file, Optional<SoftsignFormat> given) throws KeyFaultException {
+        return files.readUnchecked(file, FileKind.CONSENSUS_KEY, content -> {
+            if (EncryptedKeyFile.isEncryptedKey(content)) {
+                return new Summary(EncryptedKeyFile.parse(content).publicKey(), Optional.empty());
+            }
+            SoftsignFormat format =
+                    given.orElse(content.length > 0 && content[0] == '{' ? SoftsignFormat.JSON : SoftsignFormat.BASE64);
+            try (SecretSeed seed = SoftsignKey.parse(format, content)) {
+                return new Summary(Optional.of(seed.publicKey()), Optional.of(format));
+            }
+        });
+    }
+
     private SecretSeed read(Path file, FileKind kind, Optional<Path> passphraseFile, SecretFormat<SecretSeed> plain)
             throws KeyFaultException {
         KeyFileContent found = files.readUnchecked(
@@ -110,7 +140,16 @@ public final class SoftsignKeyFile {
      * it durable; never overwrites.
      */
     public void create(Path file, SecretSeed seed) throws KeyFaultException {
-        byte[] content = SoftsignKey.encode(seed);
+        createAndWipe(file, SoftsignKey.encode(seed));
+    }
+
+    /** Creates a priv_validator_key.json, for CometBFT or with {@code amino} for gno.land. */
+    public void createJson(Path file, SecretSeed seed, boolean amino) throws KeyFaultException {
+        PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed);
+        createAndWipe(file, amino ? key.encodeAmino() : key.encode());
+    }
+
+    private void createAndWipe(Path file, byte[] content) throws KeyFaultException {
         try {
             files.create(file, content);
         } finally {
