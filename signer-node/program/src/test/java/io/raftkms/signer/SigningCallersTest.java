@@ -2,28 +2,63 @@ package io.raftkms.signer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.Bls12381;
+import io.raftkms.protocol.MlDsa65;
+import io.raftkms.protocol.Secp256k1;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.hostkey.HostKey;
+import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.threshold.FrostSession;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.admin.api.KeyPayload;
+import io.raftkms.signer.daemon.admin.MarkSigner;
 import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.Cosigning;
+import io.raftkms.signer.signing.keys.IdentityKeyFile;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Lists every class that can make a consensus key sign. A new caller could cause a double signature, so
- * have it reviewed, and explain it in docs/internals/threat-model.md.
+ * Lists every class that can make a consensus key sign, or can read it. A new caller could cause a double signature or
+ * leak the key, so have it reviewed, and explain it in docs/internals/threat-model.md.
  */
-@Tag("slow")
 class SigningCallersTest {
+    private static final Path PAGE = Project.root().resolve("docs/internals/threat-model.md");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (`.+`) \\| [^|]+ \\| (member|command|no key) \\|$");
+    private static final Pattern NAME = Pattern.compile("`(\\w+)`");
+
+    private static CallGraph program;
+    private static List<String> programReaders;
+
+    @BeforeAll
+    static void readTheBytecode() throws IOException {
+        program = CallGraph.ofProgram();
+        programReaders = readers(program);
+    }
+
     @Test
     void onlyTheReleaseAndTheExportOfAMarkAskAVerifiedKey() {
         assertThat(callersOf(VerifiedKey.class, "sign")).containsExactly("ExportSignatures", "Release");
         assertThat(callersOf(VerifiedKey.class, "askAhead")).containsExactly("Release");
         assertThat(callersOf(VerifiedKey.class, "signAhead")).containsExactly("Release");
+        assertThat(callersOf(MarkSigner.class, "sign")).containsExactly("ExportCommands");
     }
 
     @Test
@@ -38,20 +73,138 @@ class SigningCallersTest {
 
     @Test
     void onlyTheLeaderAndItsPartnersSignWithAShare() {
+        assertThat(callersOf(Cosigning.class, "sign")).containsExactly("ThresholdKey");
         assertThat(callersOf(FrostSession.class, "sign")).containsExactly("JointSignature", "ShareGiving");
     }
 
+    @Test
+    void onlyAKeyFromAFileCallsTheAlgorithms() {
+        assertThat(callersOf(Secp256k1.class, "sign")).containsExactly("SoftsignConsensusKey");
+        assertThat(callersOf(Bls12381.class, "sign")).containsExactly("SoftsignConsensusKey");
+        assertThat(callersOf(MlDsa65.class, "sign")).containsExactly("SoftsignConsensusKey");
+        assertThat(callersOf(Ed25519.class, "sign")).containsExactly("IdentityKey", "SoftsignConsensusKey");
+    }
+
+    /** These keys would sign with any seed that they are given. */
+    @Test
+    void onlyTheReadersOfTheirFilesCreateIdentityKeysAndHostKeys() {
+        assertThat(callersOf(IdentityKeyFile.class, "keyOf")).containsExactly("LinkIdentities", "ValidatorSettings");
+        assertThat(callersOf(IdentityKey.class, "fromSeed")).containsExactly("IdentityKeyFile");
+        assertThat(callersOf(HostKey.class, "<init>")).containsExactly("HostKeyFile");
+    }
+
+    @Test
+    void theThreatModelNamesExactlyTheClassesThatCanReadAKey() throws IOException {
+        assertThat(programReaders)
+                .as("the readers that KeyReaders finds, compared with \"Who can read a key\" in %s", PAGE)
+                .containsExactlyInAnyOrderElementsOf(table());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                CopiesASeed.class,
+                RefersToAShare.class,
+                OpensAPayload.class,
+                OpensAShareFile.class,
+                ReadsAFile.class
+            })
+    void aPlantedReaderIsMissingFromTheTable(Class<?> planted) throws IOException {
+        assertThat(readers(program.with(planted)))
+                .contains("SigningCallersTest: command")
+                .hasSize(programReaders.size() + 1);
+        assertThat(table()).doesNotContain("SigningCallersTest: command");
+    }
+
+    @Test
+    void aClassThatOnlyPassesAKeyOnIsNoReader() throws IOException {
+        assertThat(readers(program.with(PassesAKeyOn.class))).isEqualTo(programReaders);
+    }
+
+    @Test
+    void aPlantedSignerIsFound() throws IOException {
+        assertThat(callersOf(program.with(Signs.class), MlDsa65.class, "sign")).contains("SigningCallersTest");
+    }
+
+    /** Returns entries such as {@code SecretSeed: member}. */
+    private static List<String> readers(CallGraph graph) {
+        Set<String> inMember = graph.reachableFrom("io/raftkms/signer/daemon/");
+        return KeyReaders.in(graph).stream()
+                .map(type -> {
+                    String name = CallGraph.simpleName(type);
+                    String where = inMember.contains(type) ? "member" : "command";
+                    return name + ": " + (KeyReaders.OTHER_SECRETS.contains(name) ? "no key" : where);
+                })
+                .toList();
+    }
+
+    private static List<String> table() throws IOException {
+        return ROW.matcher(Files.readString(PAGE))
+                .results()
+                .flatMap(row -> NAME.matcher(row.group(1)).results().map(name -> name.group(1) + ": " + row.group(2)))
+                .toList();
+    }
+
+    private static List<String> callersOf(Class<?> type, String method) {
+        return callersOf(program, type, method);
+    }
+
     /** Returns the top-level classes that use this method of the type or a subtype, except the subtypes themselves. */
-    private static Set<String> callersOf(Class<?> type, String method) {
-        Set<String> callers = new TreeSet<>();
-        ProductClasses.ALL.stream()
-                .filter(caller -> !ProductClasses.outermost(caller).isAssignableTo(type))
-                .flatMap(caller -> Stream.<JavaCodeUnitAccess<?>>concat(
-                        caller.getMethodCallsFromSelf().stream(), caller.getMethodReferencesFromSelf().stream()))
-                .filter(call ->
-                        call.getName().equals(method) && call.getTargetOwner().isAssignableTo(type))
-                .forEach(call -> callers.add(
-                        ProductClasses.outermost(call.getOriginOwner()).getSimpleName()));
-        return callers;
+    private static List<String> callersOf(CallGraph graph, Class<?> type, String method) {
+        String owner = CallGraph.nameOf(type);
+        return graph.calls().stream()
+                .filter(call -> call.target().name().equals(method)
+                        && graph.isSubtype(call.target().owner(), owner)
+                        && !graph.isSubtype(call.caller(), owner))
+                .map(call -> CallGraph.simpleName(call.caller()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    static final class CopiesASeed {
+        byte[] leak(SecretSeed seed) {
+            return seed.copy();
+        }
+    }
+
+    static final class RefersToAShare {
+        Function<KeyShare, byte[]> leak() {
+            return KeyShare::value;
+        }
+    }
+
+    static final class OpensAPayload {
+        byte[] leak(KeyPayload payload) {
+            return payload.secret();
+        }
+    }
+
+    static final class OpensAShareFile {
+        ByteString leak(ShareFile file) {
+            return file.secret();
+        }
+    }
+
+    static final class ReadsAFile {
+        byte[] leak(SecretFile files, Path file) throws KeyFaultException {
+            return files.read(file, FileKind.CONSENSUS_KEY, text -> text.clone());
+        }
+    }
+
+    static final class PassesAKeyOn {
+        ShareFile read(SecretFile files, Path file) throws KeyFaultException {
+            return files.read(file, FileKind.KEY_SHARE, ShareFile::parse);
+        }
+
+        KeyPayload wrap(SecretSeed seed) {
+            return KeyPayload.whole(seed);
+        }
+    }
+
+    static final class Signs {
+        byte[] sign(byte[] secret, byte[] message) {
+            return MlDsa65.sign(secret, message);
+        }
     }
 }
