@@ -50,8 +50,8 @@ public final class CheckedJson {
         JsonNode node;
         try {
             node = MAPPER.readTree(bytes);
-        } catch (IOException e) {
-            throw new DamagedFileException("it is not JSON", e);
+        } catch (IOException mayQuoteTheInput) {
+            throw new DamagedFileException("it is not JSON");
         }
         if (!(node instanceof ObjectNode fields) || fields.remove(CHECKSUM) == null) {
             throw new DamagedFileException("it has no checksum");

@@ -58,8 +58,9 @@ final class JsonFields {
             throw notJson(kind, null);
         }
         if (!node.isObject()) {
+            // Whatever kind was expected, the file may be a key in quotes.
             throw new FileFormatException(
-                    kind, FileProblem.MALFORMED, "", describe(kind, node), "a JSON object in curly brackets");
+                    kind, FileProblem.MALFORMED, "", describe(node, true), "a JSON object in curly brackets");
         }
         return new JsonFields(kind, "", node);
     }
@@ -168,13 +169,17 @@ final class JsonFields {
     }
 
     private static String describe(FileKind kind, JsonNode value) {
+        return describe(value, kind.secret());
+    }
+
+    private static String describe(JsonNode value, boolean secret) {
         return switch (value.getNodeType()) {
             case OBJECT -> "an object";
             case ARRAY -> "a list";
             case NULL -> "null";
             case BOOLEAN -> "true or false";
-            case NUMBER -> kind.secret() ? "a number" : "the number " + value.asText();
-            case STRING -> kind.secret() ? "a string" : "the text " + PrintableText.quote(value.textValue());
+            case NUMBER -> secret ? "a number" : "the number " + value.asText();
+            case STRING -> secret ? "a string" : "the text " + PrintableText.quote(value.textValue());
             default -> "nothing";
         };
     }

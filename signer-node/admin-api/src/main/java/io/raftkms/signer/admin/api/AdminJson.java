@@ -85,9 +85,9 @@ public final class AdminJson {
     private static <T> T read(ObjectReader reader, byte[] bytes, Class<T> type) {
         try {
             return reader.forType(type).readValue(bytes);
-        } catch (IOException e) {
-            // The message of Jackson names Java classes.
-            throw new IllegalArgumentException("it is not the expected JSON", e);
+        } catch (IOException mayQuoteTheInput) {
+            // The input may be a key file that was given by mistake, and --verbose prints every cause.
+            throw new IllegalArgumentException("it is not the expected JSON");
         }
     }
 }

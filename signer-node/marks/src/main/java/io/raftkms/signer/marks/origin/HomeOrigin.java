@@ -69,8 +69,8 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
             return Optional.of(Json.LENIENT.readValue(Files.readAllBytes(file), type));
         } catch (NoSuchFileException e) {
             return Optional.empty();
-        } catch (JsonProcessingException | IllegalArgumentException e) {
-            throw new IOException("it is damaged", e);
+        } catch (JsonProcessingException | IllegalArgumentException mayQuoteTheInput) {
+            throw new IOException("it is damaged");
         }
     }
 }
