@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The public half of a key in a priv_validator_key.json.
@@ -36,13 +37,27 @@ public record ConsensusKey(Path file, String publicKey) {
 
     /** Writes a newly generated key in the format of CometBFT. */
     public static ConsensusKey generate(Path file) throws IOException {
+        return generate(file, seed -> true);
+    }
+
+    /**
+     * Like {@link #generate(Path)}, with a seed whose base64 is one word. A parser that quotes its input then quotes the
+     * whole seed, and does not stop by chance at a character such as a slash.
+     */
+    public static ConsensusKey generateMarked(Path file) throws IOException {
+        return generate(file, seed -> Base64.getEncoder().encodeToString(seed).matches("[A-H][A-Za-z0-9]+="));
+    }
+
+    private static ConsensusKey generate(Path file, Predicate<byte[]> suitable) throws IOException {
         byte[] seed;
         byte[] publicKey;
 
         try {
-            KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-            seed = last(pair.getPrivate().getEncoded());
-            publicKey = last(pair.getPublic().getEncoded());
+            do {
+                KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+                seed = last(pair.getPrivate().getEncoded());
+                publicKey = last(pair.getPublic().getEncoded());
+            } while (!suitable.test(seed));
 
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible);

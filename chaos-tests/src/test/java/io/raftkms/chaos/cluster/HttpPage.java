@@ -62,7 +62,7 @@ public record HttpPage(HttpClient http, String host, int port) {
         return metrics().contains("\nraftkms_leader 1\n");
     }
 
-    private String read(String path) throws InterruptedException {
+    String read(String path) throws InterruptedException {
         try {
             return get(path).body();
         } catch (IOException noAnswer) {

@@ -106,7 +106,7 @@ public final class Member {
         }
         List<String> command = new ArrayList<>(prefix);
         command.addAll(program.serving("start", "-c", configuration().toString()));
-        if (VERBOSE) {
+        if (VERBOSE && !command.contains("--verbose")) {
             command.add("--verbose");
         }
         process = ChildProcess.start(name, command, log);
@@ -164,6 +164,24 @@ public final class Member {
     /** Reads a route of the admin socket. */
     public JsonNode read(String route) throws IOException {
         return JSON.readTree(admin().get(route));
+    }
+
+    /** The answers of the admin socket and of the HTTP port to a GET, whatever their status. */
+    public String answersTo(String route) throws InterruptedException {
+        return answerOnSocket("GET " + route, "") + "\n" + pages().read(route);
+    }
+
+    /** The answer of the admin socket, whatever its status, or the reason why there is none. */
+    public String answerOnSocket(String methodAndRoute, String json) {
+        byte[] body = json.getBytes(StandardCharsets.UTF_8);
+        try {
+            return admin().ask(
+                            methodAndRoute,
+                            "Content-Type: application/json\r\nContent-Length: " + body.length + "\r\n",
+                            body);
+        } catch (IOException refused) {
+            return refused.toString();
+        }
     }
 
     /** The JSON of {@code state show --json}, read from the admin socket as the command does. */

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param java the JVM's launcher
  * @param sharedClasses archive of classes that the JVM maps instead of reading the jars
  * @param replaced entries of the class path that come before the program's own classes: directories, or all jars of one
+ * @param traced see {@link #tracedIn}
  */
 public record Program(
         Path home,
@@ -38,7 +39,8 @@ public record Program(
         boolean asUnit,
         Path java,
         Optional<Path> sharedClasses,
-        List<Path> replaced) {
+        List<Path> replaced,
+        Optional<Path> traced) {
     /**
      * A member that must not run has said why and ended within this time. It asks the others for up to 30 s, and a
      * start on a busy machine may take as long.
@@ -58,6 +60,29 @@ public record Program(
      * @param errors what it printed to standard error
      */
     public record Outcome(int exitCode, String output, String errors) implements Serializable {}
+
+    public Program(
+            Path home,
+            Optional<Path> launcher,
+            boolean asUnit,
+            Path java,
+            Optional<Path> sharedClasses,
+            List<Path> replaced) {
+        this(home, launcher, asUnit, java, sharedClasses, replaced, Optional.empty());
+    }
+
+    /**
+     * Every process runs with {@code --verbose}, and has this temporary directory. Call this after the other variants.
+     */
+    public Program tracedIn(Path temporary) {
+        return new Program(home, launcher, asUnit, java, sharedClasses, replaced, Optional.of(temporary));
+    }
+
+    private List<String> withVerbose(List<String> arguments) {
+        return traced.isEmpty()
+                ? List.copyOf(arguments)
+                : Stream.concat(arguments.stream(), Stream.of("--verbose")).toList();
+    }
 
     /** Finds the project around the current directory, or around {@code raftkms.home}. */
     public static Program find() {
@@ -211,12 +236,12 @@ public record Program(
      */
     public Optional<Outcome> runWarm(Duration limit, Path directory, List<String> arguments, boolean merged)
             throws IOException, InterruptedException {
-        Optional<WarmCommands> warm = launcher.flatMap(file -> WarmCommands.of(file, arguments));
+        Optional<WarmCommands> warm = launcher.flatMap(file -> WarmCommands.of(file, traced, arguments));
         if (warm.isEmpty()) {
             return Optional.empty();
         }
         String absolute = directory.toAbsolutePath().toString();
-        return Optional.of(warm.get().run(limit, new CommandServer.Request(absolute, List.copyOf(arguments), merged)));
+        return Optional.of(warm.get().run(limit, new CommandServer.Request(absolute, withVerbose(arguments), merged)));
     }
 
     /**
@@ -314,6 +339,11 @@ public record Program(
         if (!java.equals(ownJava())) {
             command.addAll(List.of("env", "JAVA_HOME=" + java.getParent().getParent()));
         }
+        traced.ifPresent(temporary -> command.addAll(List.of(
+                "env",
+                "TMPDIR=" + temporary,
+                "RAFTKMS_JAVA_OPTS=" + System.getenv().getOrDefault("RAFTKMS_JAVA_OPTS", "") + " -Djava.io.tmpdir="
+                        + temporary)));
         if (asUnit && String.join(" ", arguments).matches("(start|relay) -.*")) {
             command.add(home.resolve("chaos-tests/as-unit").toString());
         }
@@ -339,14 +369,15 @@ public record Program(
 
     private List<String> command(List<String> heap, List<String> arguments) throws IOException {
         if (launcher.isPresent()) {
-            return launched(launcher.get(), arguments);
+            return launched(launcher.get(), withVerbose(arguments));
         }
         List<String> command = javaCommand(java);
         command.addAll(heap);
+        traced.ifPresent(temporary -> command.add("-Djava.io.tmpdir=" + temporary));
         sharedClasses.ifPresent(archive -> command.addAll(mapping(archive)));
         String first = replaced.stream().map(classes -> classes + ":").collect(Collectors.joining());
         command.addAll(List.of("-cp", first + libraries() + "/*:" + jar(), MAIN));
-        command.addAll(arguments);
+        command.addAll(withVerbose(arguments));
         return command;
     }
 

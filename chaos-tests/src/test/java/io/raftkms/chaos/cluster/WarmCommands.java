@@ -29,20 +29,26 @@ final class WarmCommands {
     private static final Pattern NEEDS_OWN_PROCESS =
             Pattern.compile("(start|relay(?! [a-z])|demo|bench|conformance|drill|cluster run)\\b");
 
-    private static final Map<Path, WarmCommands> BY_LAUNCHER = new ConcurrentHashMap<>();
+    private static final Map<Setup, WarmCommands> BY_SETUP = new ConcurrentHashMap<>();
+
+    private record Setup(Path launcher, Optional<Path> traced) {}
 
     private final Path launcher;
+    private final Optional<Path> traced;
     private final Deque<Process> idle = new ConcurrentLinkedDeque<>();
 
-    private WarmCommands(Path launcher) {
-        this.launcher = launcher;
+    private WarmCommands(Setup setup) {
+        launcher = setup.launcher();
+        traced = setup.traced();
     }
 
     /** Empty if the launcher is not that of a portable release, or the command needs a process of its own. */
-    static Optional<WarmCommands> of(Path launcher, List<String> arguments) {
+    static Optional<WarmCommands> of(Path launcher, Optional<Path> traced, List<String> arguments) {
         boolean suitable = Files.exists(launcher.resolveSibling("jvm"))
                 && !NEEDS_OWN_PROCESS.matcher(String.join(" ", arguments)).lookingAt();
-        return suitable ? Optional.of(BY_LAUNCHER.computeIfAbsent(launcher, WarmCommands::new)) : Optional.empty();
+        return suitable
+                ? Optional.of(BY_SETUP.computeIfAbsent(new Setup(launcher, traced), WarmCommands::new))
+                : Optional.empty();
     }
 
     Program.Outcome run(Duration limit, CommandServer.Request request) throws IOException, InterruptedException {
@@ -83,6 +89,7 @@ final class WarmCommands {
                 .getLocation()
                 .toString()));
         List<String> command = new ArrayList<>(Program.javaCommand(Program.ownJava()));
+        traced.ifPresent(temporary -> command.add("-Djava.io.tmpdir=" + temporary));
         command.addAll(List.of(
                 "-Xmx512m",
                 "-Draftkms.launcher=" + launcher,
@@ -90,6 +97,9 @@ final class WarmCommands {
                 launcher.getParent().resolveSibling("lib/*") + ":" + harness,
                 CommandServer.class.getName()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        // This file gets what a command prints past its own writers.
+        traced.ifPresent(temporary -> builder.redirectError(ProcessBuilder.Redirect.appendTo(
+                temporary.resolve("commands.log").toFile())));
         builder.environment().put("LC_ALL", "C.UTF-8");
         return builder.start();
     }

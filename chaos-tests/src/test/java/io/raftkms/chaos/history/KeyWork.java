@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /** Deletes and encrypts the keys that the members store. */
 final class KeyWork {
+    /** One word that occurs nowhere by chance, so that a search can find it. */
+    static final String PASSPHRASE = "Vq7ZxK4mWp9TnB3hRd6YcJ2f";
+
     private KeyWork() {}
 
     /** Tries every member. Only the key of a chain that has left may go, and no push may bring it back. */
@@ -42,7 +45,7 @@ final class KeyWork {
     static Result encrypt(Operator operator) throws Exception {
         Site site = operator.site();
         Member member = operator.anyMember();
-        Path passphrase = Files.writeString(site.newPath("keys.pass"), "open sesame\n");
+        Path passphrase = Files.writeString(site.newPath("keys.pass"), PASSPHRASE + "\n");
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
         String setting = "passphrase_file = \"" + passphrase + "\"\n";
         String before = Files.readString(member.configuration());

@@ -3,6 +3,7 @@ package io.raftkms.chaos.history;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,15 @@ final class Shell {
 
     /** The build that is installed on the hosts. */
     Program program;
+
+    /** Sees each command that {@link #run} runs. */
+    Observer observer = member -> () -> {};
+
+    @FunctionalInterface
+    interface Observer {
+        /** Called before a command. The result is closed after the command. */
+        Closeable watch(Optional<Member> member) throws IOException;
+    }
 
     Shell(Program program, Site site, Journal journal, List<Validator> validators) {
         this.validators = validators;
@@ -61,6 +71,14 @@ final class Shell {
 
     /** @param member empty for the admin's host */
     Reply run(Optional<Member> member, String line, Dialogue dialogue) throws IOException, InterruptedException {
+        Closeable watch = observer.watch(member);
+        try (watch) {
+            return execute(member, line, dialogue);
+        }
+    }
+
+    private Reply execute(Optional<Member> member, String line, Dialogue dialogue)
+            throws IOException, InterruptedException {
         if (!line.contains(AT_TERMINAL) && !needsShell(line)) {
             List<String> words = new ArrayList<>(List.of(line.strip().split(" +")));
             words.addAll(configurationOf(member));

@@ -1,6 +1,8 @@
 package io.raftkms.chaos.history;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -39,10 +41,28 @@ final class SocketTap implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger toPass;
     private final Moment moment;
+    private final OutputStream replies;
     private final FutureTask<?> strike;
 
     /** @param passed how many changes go through before the fault strikes */
     SocketTap(Path socket, int passed, Moment moment, Callable<?> fault) throws IOException {
+        this(socket, passed, moment, fault, OutputStream.nullOutputStream());
+    }
+
+    /** Copies the member's replies into a stream, and never strikes. */
+    static Closeable recording(Path socket, OutputStream replies) throws IOException {
+        SocketTap tap = new SocketTap(socket, Integer.MAX_VALUE, Moment.AFTER_REQUEST, () -> null, replies);
+        return () -> {
+            tap.server.close();
+            // A command in a shared JVM may leave its connection open.
+            tap.threads.shutdownNow();
+            Files.move(tap.moved, socket, StandardCopyOption.REPLACE_EXISTING);
+        };
+    }
+
+    private SocketTap(Path socket, int passed, Moment moment, Callable<?> fault, OutputStream replies)
+            throws IOException {
+        this.replies = replies;
         this.socket = socket;
         this.moment = moment;
         toPass = new AtomicInteger(passed);
@@ -99,6 +119,7 @@ final class SocketTap implements AutoCloseable {
                     strike.run();
                     return;
                 }
+                replies.write(piece.array(), 0, piece.position());
                 command.write(piece.flip());
             }
         } catch (IOException ended) {

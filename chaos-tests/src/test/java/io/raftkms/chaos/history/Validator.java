@@ -79,7 +79,7 @@ final class Validator implements AutoCloseable {
     }
 
     ConsensusKey newKey() throws IOException {
-        return ConsensusKey.generate(newFile("key.json"));
+        return ConsensusKey.generateMarked(newFile("key.json"));
     }
 
     /** The node gets an empty data directory, as it does for a new genesis. */

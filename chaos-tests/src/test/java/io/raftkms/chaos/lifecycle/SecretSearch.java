@@ -19,8 +19,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Looks for secrets in files, and in all writable memory of a process, which is what a core dump or swap would get. */
-final class SecretSearch {
+/**
+ * Looks for secrets in files, and in all writable memory of a process, which is what a core dump or swap would get. In
+ * memory it finds whole secrets. In files it also finds their parts: see {@link SecretParts}.
+ */
+public final class SecretSearch {
     private static final BigInteger ORDER =
             BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
     private static final int BYTES = 32;
@@ -31,28 +34,61 @@ final class SecretSearch {
     /** What to look for, with one character for each byte, by its name. */
     private final Map<String, String> forms = new TreeMap<>();
 
+    private final SecretParts parts = new SecretParts();
+
     /** Adds the seed of a priv_validator_key.json, and the scalar that signs, before and after its reduction. */
-    SecretSearch forKey(Path file) throws IOException, NoSuchAlgorithmException {
+    SecretSearch forKey(Path file) throws IOException {
+        return forKey("", file);
+    }
+
+    /** Like {@link #forKey(Path)}, with a prefix for the names. */
+    public SecretSearch forKey(String prefix, Path file) throws IOException {
         byte[] seed = Arrays.copyOf(base64(file, "/priv_key/value"), BYTES);
-        byte[] scalar = Arrays.copyOf(MessageDigest.getInstance("SHA-512").digest(seed), BYTES);
+        byte[] scalar = Arrays.copyOf(sha512(seed), BYTES);
         scalar[0] &= (byte) 0xf8;
         scalar[31] = (byte) ((scalar[31] & 0x7f) | 0x40);
-        add("seed", seed);
-        add("scalar", scalar);
+        add(prefix + "seed", seed);
+        add(prefix + "scalar", scalar);
         add(
-                "reduced scalar",
+                prefix + "reduced scalar",
                 Arrays.copyOf(
                         reversed(new BigInteger(1, reversed(scalar)).mod(ORDER).toByteArray()), BYTES));
         return this;
     }
 
-    /** Adds the first share of a share file that is not encrypted. It stands behind its generation and its length. */
-    SecretSearch forShare(String name, Path file) throws IOException {
-        add(name, Arrays.copyOfRange(base64(file, "/secret"), Long.BYTES + 1, Long.BYTES + 1 + BYTES));
+    /** Adds the shares of a share file that is not encrypted. */
+    public SecretSearch forShare(String name, Path file) throws IOException {
+        // Each share follows its generation, its threshold since version 2, and its length. A checksum ends the list.
+        int head = Long.BYTES
+                + new ObjectMapper().readTree(file.toFile()).required("version").asInt();
+        byte[] list = base64(file, "/secret");
+        for (int at = head; at < list.length - BYTES; at += Byte.toUnsignedInt(list[at - 1]) + head) {
+            byte[] share = Arrays.copyOfRange(list, at, at + BYTES);
+            if (at == head) {
+                add(name, share);
+            } else {
+                parts.add(name, share);
+            }
+        }
         return this;
     }
 
+    /** Adds a text, such as a passphrase. */
+    public SecretSearch forText(String name, String text) {
+        parts.add(name, text.getBytes(StandardCharsets.UTF_8));
+        return this;
+    }
+
+    private static byte[] sha512(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-512").digest(bytes);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
     private void add(String name, byte[] secret) {
+        parts.add(name, secret);
         forms.put(name + " as bytes", new String(secret, StandardCharsets.ISO_8859_1));
         forms.put(name + " reversed", new String(reversed(secret), StandardCharsets.ISO_8859_1));
         forms.put(name + " in hex", HexFormat.of().formatHex(secret));
@@ -65,7 +101,7 @@ final class SecretSearch {
                 .decode(new ObjectMapper().readTree(file.toFile()).at(field).asText());
     }
 
-    private static byte[] reversed(byte[] bytes) {
+    static byte[] reversed(byte[] bytes) {
         byte[] reversed = new byte[bytes.length];
         for (int i = 0; i < bytes.length; i++) {
             reversed[i] = bytes[bytes.length - 1 - i];
@@ -74,12 +110,12 @@ final class SecretSearch {
     }
 
     /** The names of what is found in a file, or in the files below a directory. */
-    Set<String> in(Path place) throws IOException {
+    public Set<String> in(Path place) throws IOException {
         Set<String> found = new TreeSet<>();
         try (Stream<Path> files = Files.walk(place)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 try {
-                    search(Files.readAllBytes(file), found);
+                    found.addAll(parts.in(Files.readAllBytes(file)));
                 } catch (NoSuchFileException replacedMeanwhile) {
                     continue;
                 }
