@@ -514,6 +514,18 @@ class BadInputTest {
                         11,
                         "cannot write to"),
                 command(
+                        "taken socket path",
+                        "bench --listen unix://HOME/raftkms.toml --chain-id c",
+                        "RK-1401",
+                        14,
+                        "listen"),
+                command(
+                        "socket without a directory",
+                        "bench --listen unix://HOME/none/s --chain-id c",
+                        "RK-1405",
+                        14,
+                        "listen"),
+                command(
                         "nobody's address",
                         "bench --listen tcp://.:1 --chain-id c",
                         "RK-1405",

@@ -16,9 +16,13 @@ import io.raftkms.signer.simulator.Observer;
 import io.raftkms.signer.simulator.SimulatedValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +34,8 @@ import picocli.CommandLine.Spec;
 
 /** A command that acts as a validator node: it listens, and the signer connects to it. */
 public abstract class NodeCommand extends BaseCommand {
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
     public NodeCommand(Environment environment) {
         super(environment);
     }
@@ -78,7 +84,7 @@ public abstract class NodeCommand extends BaseCommand {
             node.listen(Duration.ZERO);
         } catch (IOException e) {
             String why = "cannot listen on " + address + ": " + Text.reason(e);
-            throw why.contains("in use")
+            throw e instanceof BindException && isTaken(node.address())
                     ? new CommandException(MessageCode.PORT_IN_USE, why, e)
                     : new CommandException(
                             MessageCode.ADDRESS_UNUSABLE,
@@ -87,6 +93,20 @@ public abstract class NodeCommand extends BaseCommand {
                                     + " exist, and the path must be at most " + SocketPath.MAX_BYTES + " bytes long.");
         }
         say("waiting for a signer on " + address);
+    }
+
+    /** Java throws the same type for an address that is in use, foreign or privileged, and the system's locale words it. */
+    private static boolean isTaken(SocketAddress address) {
+        if (address instanceof UnixDomainSocketAddress unix) {
+            return Files.exists(unix.getPath(), LinkOption.NOFOLLOW_LINKS);
+        }
+        InetSocketAddress tcp = (InetSocketAddress) address;
+        try (ServerSocket anyPort = new ServerSocket(0, 1, tcp.getAddress())) {
+            return anyPort.isBound()
+                    && (tcp.getPort() >= FIRST_UNPRIVILEGED_PORT || "root".equals(System.getProperty("user.name")));
+        } catch (IOException foreign) {
+            return false;
+        }
     }
 
     /** {@code --node} and {@code --network}. */

@@ -86,16 +86,15 @@ public final class NewMemberSteps {
         }
         // A member gets a share only once it belongs to the cluster, and replaces another only once it has one.
         Remedy add = Remedy.run("cluster add").with(made.member()).at(fileOnHost(like));
-        boolean addIsLast = goal.old().isEmpty() && !listener && !goal.allowNoSpare();
         out.println("  " + step++ + ". On a member of the cluster: " + add);
         out.println("  " + step++
                 + ". The new member has no key share yet. Never copy another member's share to it. "
-                + (addIsLast
+                + (goal.addIsLast()
                         ? "If the previous step recommends a higher threshold, follow that advice. Otherwise, on"
                         : "On")
                 + " as many other members as the threshold requires, run: "
                 + Remedy.run("cluster shares repair").with(argument.name()).at(fileOnHost(like)));
-        if (!addIsLast) {
+        if (!goal.addIsLast()) {
             out.println("  " + step + ". On a member of the cluster: " + next);
         }
     }
