@@ -147,7 +147,7 @@ choose_launcher() {
 # Runs a main class of chaos-tests.
 chaos() { # CLASS ARGUMENT...
   "$(java_command)" "-Xmx${RAFTKMS_CHAOS_HEAP:-256m}" -Draftkms.home="$PWD" -Draftkms.chaos.verbose="${RAFTKMS_VERBOSE:-false}" \
-    -cp 'chaos-tests/target/lib/*:chaos-tests/target/raftkms-chaos-tests-0.3.0-SNAPSHOT-tests.jar' "$@"
+    -cp "chaos-tests/target/lib/*:chaos-tests/target/raftkms-chaos-tests-$(project_version "$root")-tests.jar" "$@"
 }
 
 # Fills the array "options" with Maven's options for the cases that match the pattern. If it is empty, chooses those that CI has time for
