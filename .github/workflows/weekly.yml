@@ -44,7 +44,7 @@ jobs:
           - chaos-tests/suites/histories --known
           - chaos-tests/suites/members
           - chaos-tests/suites/upgrade 77a7b06 cc39f369 1ccd64fe f6ddb51c 443738d8 03794dfc 874eb6f6
-          - .ci/release --portable 0.3.0 && chaos-tests/suites/upgrade --package target/release/0.3.0 f9543b40
+          - .ci/release --portable 0.3.1 && chaos-tests/suites/upgrade --package target/release/0.3.1 fd995582
           # Nodes and chains
           - RAFTKMS_THRESHOLD=2 chaos-tests/suites/interop
           - chaos-tests/suites/conformance
@@ -64,17 +64,17 @@ jobs:
           - chaos-tests/benchmarks/bls
           # The manual, packages and deployment.
           - .ci/guides
-          - .ci/release --portable 0.3.0 && RAFTKMS_DEB=$PWD/target/release/0.3.0/raftkms_0.3.0_all.deb chaos-tests/suites/hosts
-          - .ci/release --portable 0.3.0 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.3.0
+          - .ci/release --portable 0.3.1 && RAFTKMS_DEB=$PWD/target/release/0.3.1/raftkms_0.3.1_all.deb chaos-tests/suites/hosts
+          - .ci/release --portable 0.3.1 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.3.1
           - chaos-tests/suites/kubernetes
           # The native program
           - .ci/native
-          - .ci/release 0.3.0 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.3.0
-          - .ci/release 0.3.0 && chaos-tests/suites/tarball target/release/0.3.0/raftkms-0.3.0-linux-x86_64.tar.gz
-          - .ci/release 0.3.0 && RAFTKMS_GUIDES_ONLY="switch portable" .ci/guides target/release/0.3.0
+          - .ci/release 0.3.1 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.3.1
+          - .ci/release 0.3.1 && chaos-tests/suites/tarball target/release/0.3.1/raftkms-0.3.1-linux-x86_64.tar.gz
+          - .ci/release 0.3.1 && RAFTKMS_GUIDES_ONLY="switch portable" .ci/guides target/release/0.3.1
           - >-
-            .ci/release 0.3.0 && tar -C target -xzf target/release/0.3.0/raftkms-0.3.0-linux-x86_64.tar.gz &&
-            echo lifecycle interop keys trust | RAFTKMS_LAUNCHER=$PWD/target/raftkms-0.3.0/bin/raftkms xargs -n 1 sh -c 'chaos-tests/suites/$0'
+            .ci/release 0.3.1 && tar -C target -xzf target/release/0.3.1/raftkms-0.3.1-linux-x86_64.tar.gz &&
+            echo lifecycle interop keys trust | RAFTKMS_LAUNCHER=$PWD/target/raftkms-0.3.1/bin/raftkms xargs -n 1 sh -c 'chaos-tests/suites/$0'
     env:
       COMMAND: ${{ matrix.command }}
     steps:
