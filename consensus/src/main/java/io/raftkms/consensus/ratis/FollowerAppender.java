@@ -519,7 +519,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /**
      * Sends the last entry again if everything was sent, but no acknowledgement can arrive any more. A heartbeat
      * acknowledges nothing. Without a new entry, a commit, a new member or a leadership transfer would wait forever.
-     * An older follower would acknowledge the entry from memory, so it gets only an entry that is already committed.
+     * An older follower would acknowledge the entry from memory, so this method sends it only an entry that is committed.
      */
     private synchronized void resendIfUnacknowledged() {
         AppendStreams open = streams;
