@@ -109,7 +109,7 @@ class OldStateLifecycle {
     @Test
     @Order(1)
     void aVolumeThatIsNotMountedIsNoNewMember() throws Exception {
-        refused("RK-1406", 14, "does not exist… If a volume is not mounted", Workplace::remove);
+        refused("RK-1406", 14, "does not exist… volume is not mounted", Workplace::remove);
     }
 
     @Test

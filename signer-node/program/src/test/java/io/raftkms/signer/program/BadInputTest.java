@@ -322,7 +322,7 @@ class BadInputTest {
                         BadInputTest::withoutData,
                         "RK-1406",
                         14,
-                        "data does not exist… If a volume is not mounted… If the data is lost"),
+                        "data does not exist… volume is not mounted… If the data is lost"),
                 start("file for a data directory", BadInputTest::fileForData, "RK-1404", 14, " is not a directory. "),
                 start(
                         "empty identity",
@@ -525,6 +525,14 @@ class BadInputTest {
                         "RK-1405",
                         14,
                         "listen"),
+                new Row(
+                        "key file after an at sign",
+                        home -> Home.write(home.path().resolve("key"), secret),
+                        NOW,
+                        "softsign show @HOME/key",
+                        "RK-1201",
+                        12,
+                        "@…/key"),
                 command(
                         "nobody's address",
                         "bench --listen tcp://.:1 --chain-id c",

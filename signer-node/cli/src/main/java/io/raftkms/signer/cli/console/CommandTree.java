@@ -36,6 +36,8 @@ public final class CommandTree {
         RaftkmsCommand root = new RaftkmsCommand();
         CommandLine commandLine = new CommandLine(root, factory);
         commands.forEach(command -> commandLine.addSubcommand(new CommandLine(command, factory)));
+        // picocli would turn the content of "@FILE" into arguments, and an error would then quote a key.
+        commandLine.setExpandAtFiles(false);
         ExitHelp.insertNumbers(commandLine);
         HelpLayout.addTo(commandLine);
         ChainArgument.addTo(commandLine, environment.directory());
