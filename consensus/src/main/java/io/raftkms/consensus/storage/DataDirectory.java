@@ -128,7 +128,7 @@ public record DataDirectory(Path root) {
             throw new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "There is no data directory " + root
-                            + ". volume is not mounted, mount it. If the path is wrong, correct it. The"
+                            + ". If a volume is not mounted, mount it. If the path is wrong, correct it. The"
                             + " directory is created together with a new member's home. `" + Remedy.named("start")
                             + "` never creates"
                             + " the directory.");
