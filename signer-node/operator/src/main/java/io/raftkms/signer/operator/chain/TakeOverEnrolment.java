@@ -190,7 +190,11 @@ final class TakeOverEnrolment {
     }
 
     /** The command for a script that has come to a question. */
-    private Advice withoutQuestions() {
+    private Advice withoutQuestions(PlanReport.Question question) {
+        // The plan can know the height although the status sees no node that waits.
+        if (question.statement().equals(Statement.NEVER_SIGNED.name())) {
+            return options.withoutQuestions(files, OptionalLong.of(question.height()), true);
+        }
         OptionalLong waitsAt = run.connection().status().assessment().waitsAt(id);
         boolean rejected = waitsAt.isPresent() && !files.isEmpty() && rejectsFiles(change().preview(opening()));
         return options.withoutQuestions(files, waitsAt, rejected);

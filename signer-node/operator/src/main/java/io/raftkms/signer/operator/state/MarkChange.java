@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
 public final class MarkChange {
@@ -53,7 +52,7 @@ public final class MarkChange {
     private Optional<StateImport> files = Optional.empty();
     private boolean filesAreOffered;
     private Optional<String> nodeSteps = Optional.empty();
-    private Optional<Supplier<Advice>> scripted = Optional.empty();
+    private Optional<Function<PlanReport.Question, Advice>> scripted = Optional.empty();
 
     /**
      * @param command the running command, for the advice to run it on the leader
@@ -98,7 +97,7 @@ public final class MarkChange {
     }
 
     /** Without a terminal, a question ends the command with this advice, which answers every question by an option. */
-    public MarkChange orWithoutTerminal(Supplier<Advice> advice) {
+    public MarkChange orWithoutTerminal(Function<PlanReport.Question, Advice> advice) {
         scripted = Optional.of(advice);
         return this;
     }
@@ -362,7 +361,7 @@ public final class MarkChange {
                             ofHalt ? MessageCode.HALT_NOT_CONFIRMED : MessageCode.NOT_CONFIRMED,
                             "cannot ask for confirmation: there is no terminal. A command can ask only if its input and"
                                     + " output are not redirected",
-                            scripted.map(Supplier::get).orElseGet(() -> withOptions(question))),
+                            scripted.orElse(MarkChange.this::withOptions).apply(question)),
                     command);
         }
 
