@@ -20,6 +20,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -162,7 +163,7 @@ final class Leaks implements Shell.Observer {
 
     /** A member writes a key file under another name first. Such a file is a leak only if it stays. */
     private static boolean isBeingRenamed(Path file) {
-        return file.getParent().endsWith("pushed-keys")
+        return Objects.requireNonNull(file.getParent()).endsWith("pushed-keys")
                 && file.getFileName().toString().startsWith(".new-")
                 && Patience.within(Patience.SHORT, () -> !Files.exists(file));
     }
