@@ -2,8 +2,6 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.util.ContextInitializer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,21 +14,21 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Mistakes that an operator can make before a member starts. Each has its own message code, the exit code of its class,
  * and a text that names the remedy. No output shows a stack trace or a key. chaos-tests covers damage to the files of a
  * running member.
  */
+@ExtendWith(RestoredProcess.class)
 class BadInputTest {
     private static final Instant NOW = CommandRun.NOW;
     private static final int MEBIBYTE = 1 << 20;
@@ -76,15 +74,6 @@ class BadInputTest {
     static void clusters() throws IOException {
         secret = Home.cluster(directory.resolve("own"));
         othersSecret = Home.cluster(directory.resolve("other"));
-    }
-
-    /** A start changes settings of its process, which here is the process of the tests. */
-    @AfterEach
-    void restoreTheProcess() throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler(null);
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
-        new ContextInitializer(context).autoConfig();
     }
 
     @ParameterizedTest(name = "{0}")

@@ -2,27 +2,25 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.util.ContextInitializer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** A start before the volume of the home or of its data is mounted. */
 @NullMarked
 @Timeout(30)
+@ExtendWith(RestoredProcess.class)
 class MissingVolumeTest {
     /** What can be at the place of a volume that is not mounted. */
     enum Layout {
@@ -62,15 +60,6 @@ class MissingVolumeTest {
         String key = home.resolve("secrets/cosmoshub-4-consensus.key").toString();
         assertThat(CommandRun.in(home, "softsign", "keygen", key).exitCode()).isZero();
         Files.move(home.resolve("data"), directory.resolve("volume"));
-    }
-
-    /** A start that gets past these checks changes settings of its process, which here is the process of the tests. */
-    @AfterEach
-    void restoreTheProcess() throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler(null);
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
-        new ContextInitializer(context).autoConfig();
     }
 
     @ParameterizedTest

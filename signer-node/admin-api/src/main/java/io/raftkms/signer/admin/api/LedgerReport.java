@@ -51,6 +51,11 @@ public record LedgerReport(String self, long appliedIndex, String hash, List<Key
         }
     }
 
+    /** Whether any key is enrolled on this chain, sealed or not. */
+    public boolean hasKeyOn(String chainId) {
+        return keys.stream().anyMatch(key -> key.chainId().equals(chainId));
+    }
+
     public static LedgerReport of(String self, long appliedIndex, LedgerState ledger) {
         return new LedgerReport(self, appliedIndex, HexFormat.of().formatHex(ledger.hash()), keys(ledger));
     }

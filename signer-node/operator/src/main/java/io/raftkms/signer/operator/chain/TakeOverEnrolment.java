@@ -101,8 +101,7 @@ final class TakeOverEnrolment {
 
     /** An earlier run may have refuted the files, or the operator has declined them. */
     private boolean mayUseFoundFiles() {
-        return run.connection().ledger().keys().stream()
-                .noneMatch(key -> key.chainId().equals(id));
+        return !run.connection().ledger().hasKeyOn(id);
     }
 
     private static boolean isTakeOverByHeight(Remedy step) {

@@ -247,7 +247,7 @@ public final class MarkChange {
     private Advice withOptions(PlanReport.Question question) {
         Statement statement = Statement.valueOf(question.statement());
         boolean waits = command.arguments().contains("--chain-waits");
-        boolean stopped = statement == Statement.HALTED_HEIGHT || statement == Statement.NEVER_SIGNED;
+        boolean stopped = isAboutHalt(statement);
         Remedy answering = command.withIf(!stopped, "--old-signer-stopped")
                 .withIf(waits && !command.arguments().contains("--yes"), "--yes");
         String checks = (stopped ? "" : "Stop the old signer permanently. " + StopOrder.NODE_FIRST + " ")
@@ -259,6 +259,10 @@ public final class MarkChange {
                         SigningTwice.beforeOverride(question.height()),
                         answering.with("--ignore-rpc").asOptional())
                 : Advice.of(checks + "Then run: ", answering);
+    }
+
+    private static boolean isAboutHalt(Statement question) {
+        return question == Statement.HALTED_HEIGHT || question == Statement.NEVER_SIGNED;
     }
 
     private static String askWhetherFileIsLost() {
@@ -355,7 +359,7 @@ public final class MarkChange {
             if (statement == Statement.ALREADY_STOPPED || statement == Statement.NO_STATE_FILE) {
                 return "";
             }
-            boolean ofHalt = statement == Statement.HALTED_HEIGHT || statement == Statement.NEVER_SIGNED;
+            boolean ofHalt = isAboutHalt(statement);
             throw connection.explained(
                     new CommandException(
                             ofHalt ? MessageCode.HALT_NOT_CONFIRMED : MessageCode.NOT_CONFIRMED,

@@ -92,8 +92,7 @@ public record StateExport(
     private boolean isStillWithTmkms(ExitRequest exit) {
         return file.format() == ExportFormat.TMKMS
                 && exit.files().isEmpty()
-                && connection.ledger().keys().stream()
-                        .noneMatch(key -> key.chainId().equals(exit.chainId()))
+                && !connection.ledger().hasKeyOn(exit.chainId())
                 && FirstMarks.of(connection.configuration().home()).acceptsStateFilesOf(exit.chainId());
     }
 
