@@ -45,6 +45,11 @@ public final class FakeMachine implements Machine {
     }
 
     @Override
+    public void stutter(int percent, Duration least, Duration most) {
+        note(percent == 0 ? "steady disk" : "stuttering disk");
+    }
+
+    @Override
     public void diskHasLeft(int mebibytes) {
         note("little room");
     }

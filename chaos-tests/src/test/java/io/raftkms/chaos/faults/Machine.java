@@ -18,10 +18,19 @@ public interface Machine {
     /** From now on every fsync takes this much longer; zero ends the delay. */
     void diskTakes(Duration longer) throws IOException;
 
+    /**
+     * From now on single fsyncs take longer. Chance and delay are drawn for each call, so one fsync can overtake
+     * another. This adds to the other faults of the disk, and {@link #diskWorks} does not end it.
+     *
+     * @param percent the chance that an fsync is delayed; zero ends the delays, including those that have begun
+     * @throws IllegalArgumentException if the chance is not from 0 to 100, or the delays are no range
+     */
+    void stutter(int percent, Duration least, Duration most) throws IOException;
+
     /** From now on the disk reports this much free space, whatever it has. */
     void diskHasLeft(int mebibytes) throws IOException;
 
-    /** Makes it a good disk again. */
+    /** Makes it a good disk again, except for its {@link #stutter}. */
     void diskWorks() throws IOException;
 
     /** Names of the files on which a call has failed since the last {@link #diskFails}. */

@@ -128,6 +128,16 @@ public final class PreloadedMachine implements Machine {
     }
 
     @Override
+    public synchronized void stutter(int percent, Duration least, Duration most) throws IOException {
+        if (percent < 0 || percent > 100 || least.isNegative() || most.compareTo(least) < 0) {
+            throw new IllegalArgumentException("cannot delay " + percent + "% of fsyncs by " + least + " to " + most);
+        }
+        String delays = least.toMillis() + " " + most.toMillis();
+        rules.put("stutter", "stutter " + word(Call.FSYNC) + " " + percent + " * " + delays);
+        write();
+    }
+
+    @Override
     public synchronized void diskHasLeft(int mebibytes) throws IOException {
         rules.put("leave", "leave space " + mebibytes + " *");
         write();

@@ -123,6 +123,21 @@ class FaultLibraryLifecycle {
     }
 
     @Test
+    void aStutterDelaysSingleFsyncsWhileOthersOvertakeThem() throws Exception {
+        machine.stutter(50, Duration.ofHours(1), Duration.ofHours(2));
+        machine.diskWorks();
+        Path done = Files.createFile(directory.resolve("done"));
+        Process shell = start("for i in $(seq 40); do (sync there; echo >> ../done) & done; wait");
+
+        Awaitility.await().atMost(SOON).until(() -> Files.size(done) > 0);
+        assertThat(shell.waitFor(1, TimeUnit.SECONDS)).isFalse();
+
+        machine.stutter(0, Duration.ZERO, Duration.ZERO);
+        assertThat(shell.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(done).hasSize(40);
+    }
+
+    @Test
     void theClockOfTheWallJumpsAndDriftsWhileTheProcessRuns() throws Exception {
         long now = System.currentTimeMillis() / 1000;
         assertThat(date()).isBetween(now, now + LIMIT_SECONDS);
