@@ -1,11 +1,14 @@
 package io.raftkms.consensus;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.raftkms.consensus.ratis.DurableLog;
 
 /** The rooms of consensus use each other in one direction. */
 @AnalyzeClasses(packages = "io.raftkms.consensus", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -22,6 +25,13 @@ class ConsensusArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..");
+
+    @ArchTest
+    static final ArchRule onlyOneClassSaysWhatIsDurable = noClasses()
+            .that()
+            .doNotBelongToAnyOf(DurableLog.class)
+            .should()
+            .accessTargetWhere(target(name("getFlushIndex")));
 
     @ArchTest
     static final ArchRule nobodyBelowKnowsTheCluster = noClasses()

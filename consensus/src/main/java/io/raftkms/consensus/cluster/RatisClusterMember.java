@@ -547,7 +547,8 @@ public final class RatisClusterMember implements ClusterMember {
 
     /**
      * True if this member may request Raft votes now: it stands for election, and Ratis would count the votes using the
-     * newest membership that this member knows. Checked right before each vote request is sent.
+     * newest membership that this member knows. Checked right before each vote request is sent. A member does not stand
+     * during a truncation of its log, because it could commit nothing until the truncation is durable.
      *
      * <p>If false, this member also refuses a leader's request to become a candidate. Ratis keeps its timers running
      * and loses each pre-vote, which does not raise the term. The member follows, votes and replicates as usual.
@@ -559,7 +560,8 @@ public final class RatisClusterMember implements ClusterMember {
         return stands
                 && !stopping
                 && groups.newestInEffect()
-                && raft().filter(running -> running.stall.isStalled()).isEmpty();
+                && raft().filter(running -> running.stall.isStalled() || running.durable.isTruncating())
+                        .isEmpty();
     }
 
     /** Cuts this member off from the others for a drill. */

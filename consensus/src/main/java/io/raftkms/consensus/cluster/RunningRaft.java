@@ -15,6 +15,7 @@ import io.raftkms.consensus.ratis.CommitNotices;
 import io.raftkms.consensus.ratis.DivisionView;
 import io.raftkms.consensus.ratis.DivisionWatch;
 import io.raftkms.consensus.ratis.DurabilityWatch;
+import io.raftkms.consensus.ratis.DurableLog;
 import io.raftkms.consensus.ratis.DurableVoteRpc;
 import io.raftkms.consensus.ratis.DurableVoteRpc.ElectionParts;
 import io.raftkms.consensus.ratis.ElectionBackoff;
@@ -81,6 +82,7 @@ final class RunningRaft {
     final RaftServer.Division division;
     final DivisionView view;
     final LedgerStateMachine stateMachine;
+    final DurableLog durable;
     final InProcessSubmission submission;
     final LeadershipTransfer transfer;
     final GroupChanges changes;
@@ -127,6 +129,7 @@ final class RunningRaft {
                 member.hello::recordAcknowledgements,
                 member.options.observer(),
                 removal::closed);
+        durable = stateMachine.durableLog();
         RaftGate gate = member.opened.add(new RaftGate(
                 settings.self(),
                 member::mayRequestVotes,
@@ -134,6 +137,7 @@ final class RunningRaft {
                 member.tls,
                 member.groups,
                 groupRecord,
+                durable,
                 threads,
                 patience,
                 member.silence));
@@ -151,7 +155,7 @@ final class RunningRaft {
         }
         purgeBehindSnapshot();
         StepDownWait.set(division, budget.afterStepDown());
-        gate.raftStarted(division, stateMachine);
+        gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
 
         view = new DivisionView(division, settings.members(), stateMachine::hasReplayed);
@@ -346,7 +350,7 @@ final class RunningRaft {
         every(
                 member.files,
                 FORCED_TOLD_EVERY,
-                new DurabilityWatch(division, acknowledgements, votes::forcedTerm, member.hello));
+                new DurabilityWatch(division, durable, acknowledgements, votes::forcedTerm, member.hello));
         every(member.watchdog, StalledLeader.CHECK_INTERVAL, stall);
         every(member.watchdog, PauseWatch.CHECK_INTERVAL, pauses);
         every(
@@ -355,8 +359,9 @@ final class RunningRaft {
                 new DivisionWatch(
                         server,
                         division,
+                        durable,
                         threads::isElectionRunning,
-                        view::othersAreAhead,
+                        () -> view.othersAreAhead(durable),
                         removal::closed,
                         member.failStop,
                         System::nanoTime));
@@ -427,9 +432,10 @@ final class RunningRaft {
         RaftLog log = division.getRaftLog();
         return new StalledLeader.Progress(
                 quickOthers,
-                log.getFlushIndex(),
+                durable.index(),
                 log.getLastCommittedIndex(),
-                division.getInfo().getLastAppliedIndex());
+                division.getInfo().getLastAppliedIndex(),
+                stateMachine.isWritingLog());
     }
 
     private Runnable unlessSilent(Runnable task) {

@@ -229,8 +229,8 @@ public final class DivisionView {
      * True on the leader if only its own disk is delaying a commit: followers that form a majority of the voters hold
      * entries that the leader has not fsynced yet.
      */
-    public boolean othersAreAhead() {
-        long forced = division.getRaftLog().getFlushIndex();
+    public boolean othersAreAhead(DurableLog durable) {
+        long forced = durable.index();
         Set<MemberId> voters = voters();
         long ahead = matchIndexes().entrySet().stream()
                 .filter(other -> voters.contains(other.getKey()) && other.getValue() > forced)

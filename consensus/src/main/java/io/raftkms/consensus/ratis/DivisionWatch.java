@@ -45,6 +45,7 @@ public final class DivisionWatch implements Runnable {
 
     private final RaftServer server;
     private final RaftServer.Division division;
+    private final DurableLog durable;
     private final BooleanSupplier electionRuns;
     private final BooleanSupplier othersAreAhead;
     private final Consumer<String> closed;
@@ -64,6 +65,7 @@ public final class DivisionWatch implements Runnable {
     public DivisionWatch(
             RaftServer server,
             RaftServer.Division division,
+            DurableLog durable,
             BooleanSupplier electionRuns,
             BooleanSupplier othersAreAhead,
             Consumer<String> closed,
@@ -71,6 +73,7 @@ public final class DivisionWatch implements Runnable {
             LongSupplier nanoTime) {
         this.server = server;
         this.division = division;
+        this.durable = durable;
         this.electionRuns = electionRuns;
         this.othersAreAhead = othersAreAhead;
         this.closed = closed;
@@ -138,12 +141,12 @@ public final class DivisionWatch implements Runnable {
         RaftConfiguration group = division.getRaftConf();
         return division.getInfo().isFollower()
                 && group.getPeer(division.getId(), RaftPeerRole.LISTENER) != null
-                && division.getRaftLog().getFlushIndex() >= group.getLogEntryIndex();
+                && durable.index() >= group.getLogEntryIndex();
     }
 
     private boolean writerHangs(Duration limit) {
         long now = nanoTime.getAsLong();
-        long forced = division.getRaftLog().getFlushIndex();
+        long forced = durable.index();
         boolean pending = division.getRaftLog().getNextIndex() - 1 > forced;
         if (forced != forcedIndex || !pending) {
             forcedIndex = forced;

@@ -14,6 +14,7 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class DurabilityWatch implements Runnable {
     private final RaftServer.Division division;
+    private final DurableLog durable;
     private final Acknowledgements acknowledgements;
     private final LongSupplier votedTerm;
     private final DiskFacts diskFacts;
@@ -22,10 +23,12 @@ public final class DurabilityWatch implements Runnable {
     /** @param votedTerm the durable term in the Raft vote file */
     public DurabilityWatch(
             RaftServer.Division division,
+            DurableLog durable,
             Acknowledgements acknowledgements,
             LongSupplier votedTerm,
             DiskFacts diskFacts) {
         this.division = division;
+        this.durable = durable;
         this.acknowledgements = acknowledgements;
         this.votedTerm = votedTerm;
         this.diskFacts = diskFacts;
@@ -44,11 +47,13 @@ public final class DurabilityWatch implements Runnable {
 
     /**
      * The last entry that is both durable and committed. An entry that is durable but not committed may be truncated.
-     * The log then briefly shows a different entry at that index, which is not durable yet.
+     * The commit index is beyond the durable index only during the installation of a snapshot. The log may then still
+     * show entries that contradict the snapshot.
      */
     private Optional<LogPosition> ownEnd() {
-        long forced = division.getRaftLog().getFlushIndex();
-        return Acknowledgements.position(
-                division.getRaftLog(), Math.min(forced, division.getRaftLog().getLastCommittedIndex()));
+        long committed = division.getRaftLog().getLastCommittedIndex();
+        return committed <= durable.index()
+                ? Acknowledgements.position(division.getRaftLog(), committed)
+                : Optional.empty();
     }
 }

@@ -41,7 +41,7 @@ final class FsyncedReplies implements ServerInterceptor {
     private final Executor later;
 
     /**
-     * @param fsyncedIndex the index up to which the log is known to be fsynced; must not block
+     * @param fsyncedIndex see {@link DurableLog#index}
      * @param later runs a task after a short delay, because Ratis has no callback for an fsync
      */
     FsyncedReplies(LongSupplier fsyncedIndex, Executor later) {

@@ -7,9 +7,11 @@ import io.raftkms.consensus.storage.SnapshotInstallation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Makes a membership durable, and records it for later elections, after Ratis has applied it or received it with a
@@ -20,7 +22,7 @@ public final class GroupRecord {
     private final SnapshotInstallation installation;
     private final KnownGroups groups;
     private final FailStop failStop;
-    private volatile Runnable beforeInstallation = () -> {};
+    private volatile Consumer<TermIndex> beforeInstallation = snapshot -> {};
 
     public GroupRecord(GroupFile file, SnapshotInstallation installation, KnownGroups groups, FailStop failStop) {
         this.file = file;
@@ -56,7 +58,7 @@ public final class GroupRecord {
      * otherwise the process exits.
      */
     public void arriving(InstallSnapshotRequestProto last) {
-        beforeInstallation.run();
+        beforeInstallation.accept(TermIndex.valueOf(last.getSnapshotChunk().getTermIndex()));
         try {
             installation.begin(last);
         } catch (IOException e) {
@@ -64,8 +66,8 @@ public final class GroupRecord {
         }
     }
 
-    /** Sets what {@link #arriving} runs first. It may block. */
-    void beforeInstallation(Runnable preparation) {
+    /** Sets what {@link #arriving} runs first, with the last entry of the snapshot. It may block. */
+    void beforeInstallation(Consumer<TermIndex> preparation) {
         beforeInstallation = preparation;
     }
 

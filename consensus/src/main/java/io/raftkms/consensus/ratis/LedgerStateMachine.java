@@ -87,6 +87,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     private final AppliedObserver observer;
     private final Consumer<String> closed;
     private final Executor snapshotWriting;
+    private final DurableLog durable = new DurableLog();
     private final LogTasks logTasks;
 
     /** The last entry of the newest received snapshot that this run has put in place. */
@@ -136,7 +137,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         this.observer = observer;
         this.closed = closed;
         this.snapshotWriting = snapshotWriting;
-        this.logTasks = new LogTasks(guard.logDirectory(), failStop);
+        this.logTasks = new LogTasks(guard.logDirectory(), durable, failStop);
     }
 
     public LedgerState ledger() {
@@ -163,12 +164,13 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return super.startTransaction(entry, role);
     }
 
-    /**
-     * The index up to which the log is fsynced. It is -1 while a truncation is pending, because Ratis's flush index
-     * then still counts the entries that are being replaced. Takes no lock.
-     */
-    public long fsyncedIndex(RaftLog log) {
-        return logTasks.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
+    public DurableLog durableLog() {
+        return durable;
+    }
+
+    /** True while the log writer is working or waiting for the disk. Takes no lock. */
+    public boolean isWritingLog() {
+        return !logTasks.isIdle();
     }
 
     /** The fail-stop for readers of the Raft vote file; see {@link SerialVoteFile#haltAfterWrite}. */
@@ -180,16 +182,19 @@ public final class LedgerStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
         groups.requireLoaded(division().getRaftConf().getLogEntryIndex());
-        SerialVoteFile votes = SerialVoteFile.install(
-                raftStorage,
-                failStop,
-                term -> guard.requireLoaded(term, division().getRaftLog().getNextIndex() - 1));
+        SerialVoteFile votes = SerialVoteFile.install(raftStorage, failStop, this::logOpened);
         voteFailStop = votes::haltAfterWrite;
         guard.logDirectory().keepFirstVote();
         RaftTimers.attachToNextLog(logTasks);
-        groups.beforeInstallation(this::awaitIdle);
+        groups.beforeInstallation(this::prepareInstallation);
         storage.init(raftStorage);
         getLifeCycle().startAndTransition(this::load, IOException.class);
+    }
+
+    private void logOpened(long term) throws IOException {
+        RaftLog log = division().getRaftLog();
+        guard.requireLoaded(term, log.getNextIndex() - 1);
+        durable.attachTo(log);
     }
 
     /** Called after a newer snapshot was put in place, while the state machine was paused. */
@@ -204,13 +209,20 @@ public final class LedgerStateMachine extends BaseStateMachine {
      * Waits until the log is written and applied. An installation discards the log writer's queue and resets its indexes
      * without a lock, and writes the membership through the same temporary file as the applying thread. No entries
      * arrive meanwhile. {@link DivisionWatch} ends the process if the log stays unwritten.
+     *
+     * <p>If the log has the snapshot's last entry, the snapshot only proves that this entry is committed. Ratis then
+     * skips the installation, after which its log writer would continue in the middle of the log.
      */
-    private void awaitIdle() {
+    private void prepareInstallation(TermIndex snapshot) {
         installationCheck.join();
         RaftLog log = division().getRaftLog();
-        await(() -> log.getFlushIndex() >= log.getNextIndex() - 1
-                && logTasks.isIdle()
-                && indexed.index() >= log.getLastCommittedIndex());
+        await(() -> durable.index() >= log.getNextIndex() - 1 && logTasks.isIdle());
+        if (log.contains(snapshot)) {
+            // Ratis gives up if it has to wait a second for the log's lock.
+            await(() -> log.updateCommitIndex(snapshot.getIndex(), snapshot.getTerm(), false)
+                    || log.getLastCommittedIndex() >= snapshot.getIndex());
+        }
+        await(() -> indexed.index() >= log.getLastCommittedIndex() && logTasks.isIdle());
     }
 
     /** Waits until the condition holds or Raft is closed. */
@@ -344,7 +356,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             failStop.halt(MessageCode.WATERMARK_REGRESSION, detail, null);
             throw new IllegalStateException(detail);
         }
-        logTasks.expectTruncation(index);
+        durable.truncationQueued(index);
         return CompletableFuture.completedFuture(null);
     }
 

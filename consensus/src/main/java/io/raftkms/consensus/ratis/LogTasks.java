@@ -5,8 +5,6 @@ import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.consensus.storage.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.NullMarked;
@@ -22,38 +20,32 @@ final class LogTasks {
 
     private final LogDirectory directory;
     private final FailStop failStop;
-    private final Queue<Long> truncations = new ConcurrentLinkedQueue<>();
+    private final DurableLog durable;
     private volatile boolean running;
 
-    LogTasks(LogDirectory directory, FailStop failStop) {
+    LogTasks(LogDirectory directory, DurableLog durable, FailStop failStop) {
+        this.durable = durable;
         this.directory = directory;
         this.failStop = failStop;
     }
 
-    /** Called when Ratis queues the removal of the entries from this index on. */
-    void expectTruncation(long index) {
-        truncations.add(index);
-    }
-
-    /** True from the moment that a truncation is queued until it has finished. */
-    boolean isTruncating() {
-        return !truncations.isEmpty();
-    }
-
     /** True if no task is running and no truncation is queued. */
     boolean isIdle() {
-        return !running && truncations.isEmpty();
+        return !running && !durable.isTruncating();
     }
 
     Timekeeper timer(String name) {
         return switch (name) {
             case "startlogsegment" + SUFFIX -> around(() -> {}, directory::force);
             case "truncatelog" + SUFFIX ->
-                around(
-                        () -> directory.beginTruncation(truncations.element()),
-                        () -> directory.endTruncation(truncations.remove()));
+                around(() -> directory.beginTruncation(durable.nextTruncation()), this::endTruncation);
             default -> around(() -> {}, () -> {});
         };
+    }
+
+    private void endTruncation() throws IOException {
+        directory.endTruncation(durable.nextTruncation());
+        durable.truncationDone();
     }
 
     private Timekeeper around(CheckedRunnable<IOException> before, CheckedRunnable<IOException> after) {

@@ -19,7 +19,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -33,7 +32,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -102,8 +100,6 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private final EventLoopGroup unusedEndpoints =
             new DefaultEventLoopGroup(1, DaemonThreads.named("raft-closed-endpoint"));
 
-    private volatile LongSupplier fsyncedIndex = () -> RaftLog.INVALID_LOG_INDEX;
-
     public RaftGate(
             MemberId self,
             BooleanSupplier stands,
@@ -111,6 +107,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             MemberTls tls,
             KnownGroups groups,
             GroupRecord groupRecord,
+            DurableLog durable,
             MemberThreads threads,
             VoteGracePeriod patience,
             Silence silence) {
@@ -118,7 +115,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
         this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
         this.checks = List.of(
-                new FsyncedReplies(() -> fsyncedIndex.getAsLong(), this::runLater),
+                new FsyncedReplies(durable::index, this::runLater),
                 new CallerInterceptor(roster, tls::isRevoked),
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),
@@ -133,9 +130,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     }
 
     /** Called once Raft is running. Entries that arrive earlier wait for this. */
-    public void raftStarted(RaftServer.Division division, LedgerStateMachine stateMachine) {
-        RaftLog log = division.getRaftLog();
-        fsyncedIndex = () -> stateMachine.fsyncedIndex(log);
+    public void raftStarted(RaftServer.Division division) {
         listenerTimer.raftStarted(division);
     }
 

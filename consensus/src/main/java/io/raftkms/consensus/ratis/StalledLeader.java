@@ -57,14 +57,16 @@ public final class StalledLeader implements Runnable {
      *
      * @param quickOthers on a leader, the highest entry that followers forming a majority of the voters have written
      *     quickly; otherwise -1. May also be -1 if that entry is applied
+     * @param writing whether the log writer is busy. A new leader commits nothing before the first entry of its term
+     *     is fsynced, even if the next entry is
      */
-    public record Progress(long quickOthers, long fsynced, long committed, long applied) {
+    public record Progress(long quickOthers, long fsynced, long committed, long applied, boolean writing) {
         /**
-         * Whether the next entry is not fsynced, or is committed but not applied. Applying an entry also writes to a
-         * file.
+         * Whether the log is not written yet, or the next entry is committed but not applied. Applying an entry also
+         * writes to a file.
          */
         private boolean waitsForDisk() {
-            return fsynced <= applied || committed > applied;
+            return writing || fsynced <= applied || committed > applied;
         }
     }
 

@@ -61,6 +61,10 @@
  *   <tr><td>{@code RaftGate.OneAtATimeInterceptor}<td>{@code RaftServerImpl.appendEntriesAsync} checks the term under
  *       its monitor and appends the entries after leaving it. A vote in between promises a log without them<td>the
  *       entries are handed to the log under the monitor
+ *   <tr><td>{@code DurableLog} *: fields {@code SegmentedRaftLog.fileLogWorker} and
+ *       {@code SegmentedRaftLogWorker.flushIndex}<td>a truncation lowers the flush index only when its task has run.
+ *       Until then the new entries count as fsynced, for the leader's majority and for every member's commit index
+ *       <td>{@code SegmentedRaftLog.getFlushIndex} excludes the entries that a queued truncation removes
  *   <tr><td>{@code FsyncedReplies}<td>{@code SegmentedRaftLog.appendImpl} does not wait for entries that the log
  *       already has, so a follower acknowledges entries that are sent again before it has fsynced them<td>the reply
  *       waits for the fsync of every entry that it acknowledges
@@ -95,9 +99,10 @@
  *   <tr><td>{@code LedgerStateMachine.pause}, {@code LedgerSnapshots.getSnapshotDir}<td>{@code SnapshotManager} replaces
  *       the snapshot directory in two renames without an fsync, and the log is purged afterward<td>it durably adds the
  *       received files to the directory
- *   <tr><td>{@code LedgerStateMachine.awaitIdle} and {@code dropConflictingEntries}
+ *   <tr><td>{@code LedgerStateMachine.prepareInstallation} and {@code dropConflictingEntries}
  *       <td>{@code SegmentedRaftLog.onSnapshotInstalled} discards the queued tasks, and keeps entries that contradict
- *       the snapshot<td>it waits for the tasks, and drops such a log
+ *       the snapshot. It also keeps later entries, but continues to write at the snapshot's end<td>it waits for the
+ *       tasks, drops a log that contradicts the snapshot, and only commits a log that contains it
  *   <tr><td>{@code SnapshotInstallation} (consensus.storage)<td>{@code SnapshotInstallationHandler} saves the
  *       configuration after the snapshot. If the log ends before the snapshot, {@code SegmentedRaftLog.loadLogSegments}
  *       keeps the open segment, and every append fails<td>it saves the configuration first, and drops that segment

@@ -136,7 +136,14 @@ public final class PortlessMember implements SweptMember {
         division = server.getDivision(layout.groupId());
         submission = new InProcessSubmission(server, division, stateMachine, List.of(), CALLS, Duration.ofSeconds(2));
         DivisionWatch watch = new DivisionWatch(
-                server, division, threads::isElectionRunning, () -> false, closed, failStop, System::nanoTime);
+                server,
+                division,
+                stateMachine.durableLog(),
+                threads::isElectionRunning,
+                () -> false,
+                closed,
+                failStop,
+                System::nanoTime);
         for (Runnable task : List.<Runnable>of(watch, submission::expireOverdue, votes::force)) {
             timer.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
         }

@@ -45,9 +45,12 @@ class DivisionWatchTest {
         RaftServer.Division division = member.division();
         storage = division.getRaftStorage();
         SerialVoteFile.install(storage, failStop, term -> {});
+        DurableLog durable = new DurableLog();
+        durable.attachTo(division.getRaftLog());
         watch = new DivisionWatch(
                 division.getRaftServer(),
                 division,
+                durable,
                 threads::isElectionRunning,
                 () -> false,
                 how -> failStop.halt(MessageCode.RAFT_CLOSED, how, null),

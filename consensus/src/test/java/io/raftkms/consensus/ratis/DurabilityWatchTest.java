@@ -25,12 +25,14 @@ class DurabilityWatchTest {
     private final Map<MemberId, Long> matched = new HashMap<>();
     private final Map<MemberId, LogPosition> acknowledged = new HashMap<>();
     private final Told told = new Told();
-    private final DurabilityWatch watch =
-            new DurabilityWatch(division(), new Acknowledgements(division(), () -> matched, told), () -> 5, told);
+    private final DurableLog durable = new DurableLog();
+    private final DurabilityWatch watch = new DurabilityWatch(
+            division(), durable, new Acknowledgements(division(), () -> matched, told), () -> 5, told);
     private boolean leads = true;
     private long committed = 6;
 
     private DurabilityWatchTest() {
+        durable.written(10);
         matched.put(B, 9L);
         matched.put(C, 4L);
     }
@@ -69,6 +71,16 @@ class DurabilityWatchTest {
         assertThat(told.forced).isTrue();
     }
 
+    /** Ratis raises the commit index to the snapshot first, and then drops the entries that contradict it. */
+    @Test
+    void reportsNoEntryOfALogThatASnapshotIsReplacing() {
+        watch.run();
+        committed = 20;
+        watch.run();
+
+        assertThat(told.own).isEqualTo(new DurableState(5, Optional.of(at(6))));
+    }
+
     private static LogPosition at(long index) {
         return new LogPosition(5, index);
     }
@@ -86,7 +98,6 @@ class DurabilityWatchTest {
                 new Class<?>[] {RaftLog.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "isOpened" -> true;
-                    case "getFlushIndex" -> 10L;
                     case "getLastCommittedIndex" -> committed;
                     case "getTermIndex" -> TermIndex.valueOf(5, (Long) arguments[0]);
                     default -> throw new UnsupportedOperationException(method.getName());

@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class StalledLeaderTest {
-    private static final Progress FSYNC_HANGS = new Progress(11, 10, 10, 10);
+    private static final Progress FSYNC_HANGS = new Progress(11, 10, 10, 10, false);
     private static final Duration LONG = Duration.ofMinutes(1);
 
     private final AtomicInteger changes = new AtomicInteger();
-    private Progress progress = new Progress(10, 10, 10, 10);
+    private Progress progress = new Progress(10, 10, 10, 10, false);
     private long nanos = 7;
     private final StalledLeader stall = new StalledLeader(() -> progress, changes::incrementAndGet, () -> nanos);
 
@@ -31,22 +31,30 @@ class StalledLeaderTest {
 
     @Test
     void givesUpWhenAWriteHangsWhileAnEntryIsApplied() {
-        lasts(new Progress(11, 11, 11, 10), LONG);
+        lasts(new Progress(11, 11, 11, 10, false), LONG);
 
         assertThat(stall.isStalled()).isTrue();
     }
 
     @Test
     void leadsOnIfNoMajorityOfOthersIsQuicker() {
-        lasts(new Progress(10, 10, 10, 10), LONG);
-        lasts(new Progress(-1, 11, 11, 10), LONG);
+        lasts(new Progress(10, 10, 10, 10, false), LONG);
+        lasts(new Progress(-1, 11, 11, 10, false), LONG);
 
         assertThat(changes).hasValue(0);
     }
 
+    /** Entry 11 is of an earlier term, so it is committed only together with entry 12. */
+    @Test
+    void stallsWhileTheFirstEntryOfItsTermIsNotFsynced() {
+        lasts(new Progress(12, 11, 10, 10, true), LONG);
+
+        assertThat(changes).hasValue(1);
+    }
+
     @Test
     void leadsOnWhileItsDiskIsNotWhatTheEntryWaitsFor() {
-        lasts(new Progress(11, 11, 10, 10), LONG);
+        lasts(new Progress(11, 11, 10, 10, false), LONG);
 
         assertThat(changes).hasValue(0);
     }
@@ -54,7 +62,7 @@ class StalledLeaderTest {
     @Test
     void leadsOnWhileItIsBehindButAppliesEntries() {
         for (long applied = 10; applied < 100; applied++) {
-            lasts(new Progress(1000, applied, applied, applied), StalledLeader.LIMIT.dividedBy(2));
+            lasts(new Progress(1000, applied, applied, applied, false), StalledLeader.LIMIT.dividedBy(2));
         }
 
         assertThat(changes).hasValue(0);
@@ -72,10 +80,10 @@ class StalledLeaderTest {
     @Test
     void staysStalledAsAFollowerUntilItsDiskIsBackEvenIfNobodyLeads() {
         lasts(FSYNC_HANGS, LONG);
-        lasts(new Progress(-1, 10, 10, 10), LONG);
+        lasts(new Progress(-1, 10, 10, 10, false), LONG);
         assertThat(stall.isStalled()).isTrue();
 
-        lasts(new Progress(-1, 11, 10, 10), StalledLeader.CHECK_INTERVAL);
+        lasts(new Progress(-1, 11, 10, 10, false), StalledLeader.CHECK_INTERVAL);
 
         assertThat(stall.isStalled()).isFalse();
         assertThat(stall.waited()).isZero();
