@@ -65,7 +65,7 @@ static ssize_t after_write(const struct place *where, off_t from, ssize_t writte
     return written;
 }
 
-#define WRITING(name, parameters, arguments, from)                           \
+#define WRITING(name, parameters, arguments, from, piece)                    \
     ssize_t name parameters {                                                \
         static ssize_t(*real) parameters;                                    \
         struct place where;                                                  \
@@ -75,6 +75,7 @@ static ssize_t after_write(const struct place *where, off_t from, ssize_t writte
         if (!place_of(fd, &where)) {                                         \
             return real arguments;                                           \
         }                                                                    \
+        journal_writing(where.path, piece, (size_t)count);                   \
         STEP("write", where.path)                                            \
         int error = rules_at("write", where.path);                           \
         if (error != 0) {                                                    \
@@ -89,11 +90,11 @@ static off_t before_here(int fd, ssize_t written) {
     return lseek(fd, 0, SEEK_CUR) - (written > 0 ? written : 0);
 }
 
-WRITING(write, (int fd, const void *bytes, size_t count), (fd, bytes, count), before_here(fd, written))
-WRITING(writev, (int fd, const struct iovec *bytes, int count), (fd, bytes, count), before_here(fd, written))
-WRITING(pwrite, (int fd, const void *bytes, size_t count, off_t at), (fd, bytes, count, at), at)
-WRITING(pwrite64, (int fd, const void *bytes, size_t count, off64_t at), (fd, bytes, count, at), at)
-WRITING(pwritev, (int fd, const struct iovec *bytes, int count, off_t at), (fd, bytes, count, at), at)
+WRITING(write, (int fd, const void *bytes, size_t count), (fd, bytes, count), before_here(fd, written), bytes)
+WRITING(writev, (int fd, const struct iovec *bytes, int count), (fd, bytes, count), before_here(fd, written), NULL)
+WRITING(pwrite, (int fd, const void *bytes, size_t count, off_t at), (fd, bytes, count, at), at, bytes)
+WRITING(pwrite64, (int fd, const void *bytes, size_t count, off64_t at), (fd, bytes, count, at), at, bytes)
+WRITING(pwritev, (int fd, const struct iovec *bytes, int count, off_t at), (fd, bytes, count, at), at, NULL)
 
 #define SYNCING(name)                                                        \
     int name(int fd) {                                                       \

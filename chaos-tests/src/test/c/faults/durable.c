@@ -38,6 +38,8 @@ struct file {
 static struct file files[FILES];
 static unsigned long uses;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+/* Held while an fsync is recorded. Otherwise one thread could replace the names in a directory by those that it read earlier. */
+static pthread_mutex_t recording = PTHREAD_MUTEX_INITIALIZER;
 
 static int in_durable(char *out, const char *room, ino_t number) {
     int length = snprintf(out, PATH_MAX, "%s/durable/%s/%lu", faults_place(), room, (unsigned long)number);
@@ -55,7 +57,7 @@ static int is_kept(void) {
 }
 
 /* Without a complete record, a later power loss would not be realistic. */
-static void give_up(void) {
+void give_up(void) {
     static const char said[] = "the library of faults cannot record what was forced: ";
     const char *why = strerror(errno);
     syscall(SYS_write, STDERR_FILENO, said, sizeof said - 1);
@@ -132,7 +134,7 @@ static int copy_bytes(int from, int to, off_t at, off_t end) {
     return 0;
 }
 
-static void keep_content(int fd, struct unsynced what) {
+static void keep_content(int fd, const char *path, struct unsynced what) {
     char link[64];
     char kept[PATH_MAX];
     char held[PATH_MAX];
@@ -144,10 +146,12 @@ static void keep_content(int fd, struct unsynced what) {
     linkat(AT_FDCWD, link, AT_FDCWD, held, AT_SYMLINK_FOLLOW);
     int from = open(link, O_RDONLY | O_CLOEXEC);
     int to = open(kept, O_RDWR | O_CREAT | O_CLOEXEC, now.st_mode & 0777);
-    if (from < 0 || to < 0 || copy_bytes(from, to, what.all ? 0 : what.from, what.all ? now.st_size : what.to) != 0
-        || syscall(SYS_ftruncate, to, now.st_size) != 0) {
+    off_t begin = what.all ? 0 : what.from;
+    off_t end = what.all ? now.st_size : what.to;
+    if (from < 0 || to < 0 || copy_bytes(from, to, begin, end) != 0 || syscall(SYS_ftruncate, to, now.st_size) != 0) {
         give_up();
     }
+    journal_synced(from, path, &now, begin, end);
     close(from);
     close(to);
 }
@@ -195,19 +199,27 @@ static void keep_names(const char *directory) {
         return;
     }
     snprintf(made, sizeof made, "%s.%d", kept, (int)syscall(SYS_gettid));
+    char *lines;
+    size_t length;
     FILE *out = fopen(made, "we");
-    if (out == NULL) {
+    FILE *listing = open_memstream(&lines, &length);
+    if (out == NULL || listing == NULL) {
         give_up();
     }
     while ((one = readdir(open)) != NULL) {
         char line[LINE_BYTES];
         if (line_of(one, line)) {
-            fputs(line, out);
+            fputs(line, listing);
         }
         if (one->d_type == DT_REG && in_durable(held, "held", one->d_ino)) {
             linkat(dirfd(open), one->d_name, AT_FDCWD, held, 0);
         }
     }
+    fclose(listing);
+    /* The journal comes first: after a kill in between, the next process finds these names unrecorded, and repeats both. */
+    journal_names(directory, lines, length);
+    fputs(lines, out);
+    free(lines);
     fclose(out);
     closedir(open);
     if (syscall(SYS_rename, made, kept) != 0) {
@@ -215,13 +227,10 @@ static void keep_names(const char *directory) {
     }
 }
 
-void durable_synced(int fd, const struct place *where, struct unsynced what) {
+static void keep_synced(int fd, const struct place *where, struct unsynced what) {
     char directory[PATH_MAX];
-    if (!is_kept()) {
-        return;
-    }
     if (S_ISREG(where->is.st_mode)) {
-        keep_content(fd, what);
+        keep_content(fd, where->path, what);
     } else {
         keep_names(where->path);
     }
@@ -236,6 +245,14 @@ void durable_synced(int fd, const struct place *where, struct unsynced what) {
             return;
         }
         keep_names(directory);
+    }
+}
+
+void durable_synced(int fd, const struct place *where, struct unsynced what) {
+    if (is_kept()) {
+        pthread_mutex_lock(&recording);
+        keep_synced(fd, where, what);
+        pthread_mutex_unlock(&recording);
     }
 }
 

@@ -8,6 +8,7 @@
  *     failed-NAME         the last call that failed on the file NAME
  *     clock               three numbers (clock.c)
  *     durable/            what would be left after power loss; the test creates it (durable.c)
+ *     journal/            when the Raft log became durable; the test creates it beside durable/ (journal.c)
  *   RAFTKMS_FAULT_STEPS   a socket of the test, which decides each call (steps.c)
  */
 #ifndef FAULTS_H
@@ -32,6 +33,9 @@ int place_of(int fd, struct place *where);
 
 /* Whether this path is in the data directory. */
 int path_is_below(const char *path);
+
+/* The name of a file without its directory. */
+const char *last_part(const char *path);
 
 /*
  * Applies the rules to a call on the file with this path: delays it, or holds it.
@@ -67,5 +71,17 @@ void durable_synced(int fd, const struct place *where, struct unsynced what);
 
 /* A directory is new: it does not contain what an earlier directory with its inode number had. */
 void durable_directory_made(const char *path);
+
+/* Ends the process because a record cannot be written. */
+void give_up(void);
+
+/* An fsync has made this range of a file durable. */
+void journal_synced(int readable, const char *path, const struct stat *is, off_t from, off_t to);
+
+/* These are now the durable names in a directory. */
+void journal_names(const char *directory, const char *lines, size_t length);
+
+/* The member is about to write these bytes; NULL if they are not in one piece. */
+void journal_writing(const char *path, const void *bytes, size_t length);
 
 #endif

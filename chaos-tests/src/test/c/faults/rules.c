@@ -30,7 +30,7 @@ struct numbers {
     unsigned most;
 };
 
-static const char *last_part(const char *path) {
+const char *last_part(const char *path) {
     const char *slash = strrchr(path, '/');
     return slash == NULL ? path : slash + 1;
 }

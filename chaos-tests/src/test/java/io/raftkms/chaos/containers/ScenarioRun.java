@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -99,7 +100,7 @@ final class ScenarioRun {
             faults.addAll(check.ask(() -> Released.of(seen)));
         }
         laps.over("judged");
-        return new Verdict(judgement, lost, events, impacts, faults, List.of());
+        return new Verdict(judgement, Optional.empty(), lost, events, impacts, faults, List.of());
     }
 
     private void awaitSignatures(long more) {

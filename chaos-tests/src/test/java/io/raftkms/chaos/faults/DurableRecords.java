@@ -1,6 +1,7 @@
 package io.raftkms.chaos.faults;
 
 import io.raftkms.chaos.cluster.Workplace;
+import io.raftkms.chaos.judge.DiskJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -26,15 +27,17 @@ final class DurableRecords {
 
     private final Path data;
     private final Path records;
+    private final Path journal;
     private boolean strict;
 
     /**
      * @param data directory of one member
-     * @param records where the library keeps them, on the same file system
+     * @param records where the library keeps them, on the same file system; the journal is beside this directory
      */
     DurableRecords(Path data, Path records) {
         this.data = data;
         this.records = records;
+        this.journal = records.resolveSibling(DiskJournal.DIRECTORY);
     }
 
     /** Records that everything that exists now is durable. */
@@ -45,7 +48,10 @@ final class DurableRecords {
         for (String room : List.of("content", "held", "names")) {
             Files.createDirectories(records.resolve(room));
         }
-        keepAll(data);
+        try (DiskJournal.Writer out = new DiskJournal.Writer(Files.createDirectories(journal), System::nanoTime)) {
+            out.reset();
+            keepAll(data, out);
+        }
         if (strict) {
             beStrict();
         }
@@ -57,20 +63,29 @@ final class DurableRecords {
         Files.createFile(records.resolve("strict"));
     }
 
-    private void keepAll(Path directory) throws IOException {
+    private void keepAll(Path directory, DiskJournal.Writer out) throws IOException {
+        String room = directory.getFileName().toString();
+        boolean ofRaft = DiskJournal.ROOMS.contains(room);
         List<String> names = new ArrayList<>();
         for (Path file : list(directory)) {
             String number = number(file);
             if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                 names.add(number + " d " + file.getFileName());
-                keepAll(file);
+                keepAll(file, out);
             } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 names.add(number + " f " + file.getFileName());
                 Files.copy(file, content(number));
                 Files.createLink(held(number), file);
+                if (ofRaft) {
+                    byte[] bytes = Files.readAllBytes(file);
+                    out.synced(Long.parseLong(number), file.getFileName().toString(), 0, bytes.length, bytes);
+                }
             }
         }
         Files.write(records.resolve("names").resolve(number(directory)), names);
+        if (ofRaft) {
+            out.names(room, names);
+        }
     }
 
     /** Replaces the directory by what power loss leaves of it. */

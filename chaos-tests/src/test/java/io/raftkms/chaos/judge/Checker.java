@@ -18,8 +18,8 @@ import java.util.Set;
  * Judges what observers saw. Every rule sees every observation; their order in the files does not matter, their times
  * do.
  *
- * <p>Two promises cannot be judged from outside: S2 (a majority has the mark on disk) and S4 (what a member with old
- * files does). The code that stops and starts the members checks them.
+ * <p>Observations alone cannot show two promises. {@link DurabilityCheck} judges S2 (a majority has the reservation on
+ * disk). The code that stops and starts the members checks S4 (what a member with old files does).
  */
 public final class Checker {
     private final Set<String> enrolled;

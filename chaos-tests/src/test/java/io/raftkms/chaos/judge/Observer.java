@@ -72,6 +72,11 @@ public interface Observer {
             return epochOfTickZero + ticks.getAsLong();
         }
 
+        /** The time of an observation minus that of the monotonic clock, which the journals of the disks use. */
+        public long epochOfTickZero() {
+            return epochOfTickZero;
+        }
+
         @Override
         public synchronized void observe(Observation seen) throws IOException {
             ByteBuffer line = ByteBuffer.wrap((format.write(seen) + "\n").getBytes(StandardCharsets.UTF_8));

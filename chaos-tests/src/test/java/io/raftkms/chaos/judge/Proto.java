@@ -77,7 +77,7 @@ final class Proto {
             };
         }
 
-        private static long readVarint(ByteBuffer bytes) throws MalformedException {
+        static long readVarint(ByteBuffer bytes) throws MalformedException {
             long value = 0;
             for (int i = 0; i < MAX_VARINT_BYTES; i++) {
                 byte next = need(bytes, 1).get();
@@ -157,6 +157,17 @@ final class Proto {
 
         Message message(int number) throws MalformedException {
             return read(bytes(number));
+        }
+
+        /** Every occurrence of a repeated field. */
+        List<Message> messages(int number) throws MalformedException {
+            List<Message> all = new ArrayList<>();
+            for (Field field : fields) {
+                if (field.number == number) {
+                    all.add(read(field.expect(DELIMITED).bytes));
+                }
+            }
+            return all;
         }
 
         private Field last(int number, int wireType) throws MalformedException {

@@ -2,6 +2,7 @@ package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
 import io.raftkms.chaos.judge.Checker.Digest;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
 import io.raftkms.chaos.run.Soak.SoakPlan;
@@ -37,6 +38,8 @@ final class Chronicle {
     private Optional<String> brokeOff = Optional.empty();
     private Waits chapter = new Waits();
     private long signatures;
+    private long signaturesChecked;
+    private long releasedEarly;
     private long lost;
     private long refused;
     private long longestWithMajorityMillis;
@@ -129,6 +132,13 @@ final class Chronicle {
         checks.add(new SoakResult.Span(millis(fromNanos), millis(toNanos)));
     }
 
+    /** Notes what the check of S2 has found since the run began. */
+    void judged(Durability durability) {
+        signaturesChecked = durability.signaturesChecked();
+        releasedEarly = durability.releasedEarly();
+        violated(durability.faults());
+    }
+
     void violated(List<String> found) {
         violations.addAll(found);
     }
@@ -177,6 +187,8 @@ final class Chronicle {
                 of.plan().hostile(),
                 of.plan().rate(),
                 signatures,
+                signaturesChecked,
+                releasedEarly,
                 refusals.conflicts(),
                 refusals.others(),
                 refused,

@@ -9,6 +9,7 @@ import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Schedule.Victim;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Judgement.Spread;
 import io.raftkms.chaos.judge.Observation;
@@ -86,7 +87,7 @@ public final class Kills {
     /**
      * The result of all rounds against one cluster.
      *
-     * @param faults what is wrong; empty if nothing was lost, nothing was signed twice, and all ledgers are equal
+     * @param faults what is wrong; empty if nothing was lost, released early or signed twice, and all ledgers are equal
      */
     record Result(List<Round> rounds, int signatures, List<String> faults) {
         private static Result failed(Exception failed) {
@@ -238,6 +239,9 @@ public final class Kills {
         Files.writeString(run.observations().resolveSibling("judgement.json"), judgement.json());
         faults.addAll(run.nodes().faults());
         faults.addAll(judgement.faultsOfHonestNodes());
+        Durability durability = run.durability().judge(seen);
+        out.println(durability.text());
+        faults.addAll(durability.faults());
         faults.addAll(run.relays().judgeBothSides(run.judge(), seen));
         long lastAsked = seen.stream().mapToLong(Observation::beginNanos).max().orElse(0);
         judgement.unanswered().stream()

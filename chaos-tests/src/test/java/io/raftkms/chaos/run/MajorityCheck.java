@@ -20,8 +20,12 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Checks S2: everything that was released is on the disks of a majority. All members are killed, some majority starts,
- * and its ledger must hold the highest position that was released.
+ * Checks that members recover what they have stored. All members are killed, some majority starts, and its ledger must
+ * hold the highest position that was released.
+ *
+ * <p>The judge's {@code DurabilityCheck} shows that each reservation reached the disks in time. This check shows the
+ * other half of S2: snapshots, repairs and the replay turn those bytes back into the mark. It also needs no fault
+ * library, so it works in containers.
  *
  * @param random chooses the majority, and which writes without fsync survive
  * @param machines of members whose hosts lose power as well

@@ -5,7 +5,6 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Machine;
 import io.raftkms.chaos.faults.Nemesis;
 import io.raftkms.chaos.faults.Nemesis.Targets;
@@ -17,6 +16,7 @@ import io.raftkms.chaos.faults.Schedule;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Checker;
+import io.raftkms.chaos.judge.DurabilityCheck;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.judge.Observer.ObserverFile;
 import io.raftkms.chaos.judge.Observer.Overheard;
@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
@@ -45,6 +46,7 @@ import org.awaitility.core.ConditionTimeoutException;
  *
  * @param observer writes to {@link #observations}
  * @param judge knows the public key of the validator nodes
+ * @param durability checks S2 by the journals of the machines
  * @param observations the file that the observer began with
  * @param released the highest position that nodes have a signature for
  */
@@ -54,7 +56,9 @@ public record Run(
         Nodes nodes,
         Relays relays,
         ObserverFile observer,
+        Machines machines,
         Checker judge,
+        DurabilityCheck durability,
         Path observations,
         Released released) {
     private static final String CHAIN_ID = "raftkms-chaos";
@@ -190,10 +194,22 @@ public record Run(
     public static <T> T with(
             Program program, Plan plan, Path directory, LoopKind first, Consumer<Observation> listener, Body<T> body)
             throws IOException, InterruptedException, MalformedException {
+        return with(program, plan, Place.apart(), directory, first, listener, body);
+    }
+
+    /** The same with other members than the usual three. */
+    public static <T> T with(
+            Program program,
+            Plan plan,
+            List<Place> places,
+            Path directory,
+            LoopKind first,
+            Consumer<Observation> listener,
+            Body<T> body)
+            throws IOException, InterruptedException, MalformedException {
         ConsensusKey key = ConsensusKey.generate(directory.resolve("key.json"));
         Path observations = directory.resolve("observations.jsonl");
         Released released = new Released();
-        List<Place> places = Place.apart();
         try (ObserverFile observer = new ObserverFile(observations, Clock.systemUTC());
                 Nodes nodes = new Nodes(CHAIN_ID, plan, new Overheard(observer, released.andThen(listener)), first);
                 ProcessCluster members =
@@ -227,17 +243,18 @@ public record Run(
             if (GUESSING) {
                 members.guessVotes();
             }
-            Targets targets = new Targets(
-                    members,
-                    network,
-                    nodes.names(),
-                    new Random(plan.seed()),
-                    machines(members, program, plan.schedule(), directory));
+            Machines machines = new Machines(FaultLibrary.compile(program.home(), directory), directory);
+            for (Member member : members.members()) {
+                machines.add(member);
+            }
+            Targets targets = new Targets(members, network, nodes.names(), new Random(plan.seed()), machines.byName);
+            DurabilityCheck durability = new DurabilityCheck(directory, observer.epochOfTickZero(), System::nanoTime);
             Checker judge = new Checker(
                     Set.of(key.publicKey()),
                     plan.rawBytes() > 0 ? Set.of(CHAIN_ID) : Set.of(),
                     GUESSING ? Set.of(CHAIN_ID) : Set.of());
-            return body.on(new Run(members, targets, nodes, relays, observer, judge, observations, released));
+            return body.on(new Run(
+                    members, targets, nodes, relays, observer, machines, judge, durability, observations, released));
         }
     }
 
@@ -247,19 +264,26 @@ public record Run(
         return all;
     }
 
-    /** The disks and clocks of members that do not run yet, by their names; empty if no fault in the schedule needs them. */
-    private static Map<String, Machine> machines(
-            ProcessCluster members, Program program, Schedule schedule, Path directory)
-            throws IOException, InterruptedException {
-        Map<String, Machine> machines = new HashMap<>();
-        if (schedule.entries().stream().anyMatch(entry -> Fault.ofMachines().contains(entry.fault()))) {
-            FaultLibrary library = FaultLibrary.compile(program.home(), directory);
-            for (Member member : members.members()) {
-                Path place = directory.resolve("machine-" + member.name());
-                machines.put(member.name(), PreloadedMachine.under(member, library, place));
-            }
+    /** Gives a new member its disk and clock, before its first start. Any thread may call this. */
+    public void equip(Member member) throws IOException {
+        machines.add(member);
+    }
+
+    /** The disks and clocks of the members. Every member has the fault library, because the judge needs its journal. */
+    public static final class Machines {
+        private final FaultLibrary library;
+        private final Path directory;
+        private final Map<String, Machine> byName = new ConcurrentHashMap<>();
+
+        private Machines(FaultLibrary library, Path directory) {
+            this.library = library;
+            this.directory = directory;
         }
-        return machines;
+
+        private void add(Member member) throws IOException {
+            Path place = directory.resolve("machine-" + member.name());
+            byName.put(member.name(), PreloadedMachine.under(member, library, place));
+        }
     }
 
     /** Starts the members, enrols the key, starts the nodes, and waits for this many signatures. */

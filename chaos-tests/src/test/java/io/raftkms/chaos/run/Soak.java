@@ -142,6 +142,8 @@ public final class Soak {
             result.violations().forEach(found -> System.out.println("VIOLATION: " + found));
             result.slow().forEach(slow -> System.out.println("slow: every member was ready only " + slow));
             System.out.println("longest wait of a node while a majority was up: " + result.longestWaitMillis() + " ms");
+            System.out.println(
+                    "signatures checked " + result.signaturesChecked() + ", released early " + result.releasedEarly());
             if (!result.brokeOff().isEmpty()) {
                 System.out.println("BROKE OFF: " + result.brokeOff());
             }
@@ -238,11 +240,13 @@ public final class Soak {
             run.observer().continueIn(file(i + 1));
             ObservationFiles.forEach(written, seen -> {
                 hearing.see(seen);
+                run.durability().see(seen);
                 chronicle.see(seen);
             });
             chronicle.closeChapter(events, kind == ChapterKind.ONE_BY_ONE);
             chronicle.violated(
                     hearing.violations().stream().map(Violation::text).toList());
+            chronicle.judged(run.durability().judge());
             chronicle.violated(run.nodes().badReplies());
             if (!run.nodes().faults().equals(run.nodes().badReplies())) {
                 chronicle.brokeOff("a validator node ended: " + run.nodes().faults());

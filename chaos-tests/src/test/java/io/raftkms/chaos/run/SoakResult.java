@@ -19,6 +19,8 @@ import java.util.List;
  * @param hostile number of nodes of the same key that ask for conflicting signatures
  * @param rate requests a second of each node
  * @param signatures votes and proposals released to any node
+ * @param signaturesChecked those of them for which the judge has compared the members' disks
+ * @param releasedEarly those of them that a node had before a majority had fsynced the reservation
  * @param conflicts requests refused because something else had been signed for the position
  * @param refusals requests refused for another reason
  * @param honestRefused votes and proposals of honest nodes among both: a hostile node had got something else signed
@@ -47,6 +49,8 @@ public record SoakResult(
         int hostile,
         int rate,
         long signatures,
+        long signaturesChecked,
+        long releasedEarly,
         long conflicts,
         long refusals,
         long honestRefused,

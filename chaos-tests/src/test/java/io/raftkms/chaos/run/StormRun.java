@@ -7,6 +7,7 @@ import io.raftkms.chaos.faults.Schedule.Storm;
 import io.raftkms.chaos.faults.Schedule.Storm.Pace;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
@@ -119,6 +120,8 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         Judgement judgement = run.judge().judge(seen);
         faults.addAll(run.nodes().faults());
         faults.addAll(judgement.faults());
+        Durability durability = run.durability().judge(seen);
+        faults.addAll(durability.faults());
         faults.addAll(run.relays().judgeBothSides(run.judge(), seen));
         if (plan.honest() == 1 && plan.hostile() == 0) {
             judgement.refusals().forEach(refused -> faults.add("refused: " + refused));
@@ -133,6 +136,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         Predicate<Observation> felt = line -> run.isHonest(line) && line.beginNanos() < calm;
         return new Verdict(
                 judgement,
+                Optional.of(durability),
                 judgement.lost().stream().filter(felt).toList(),
                 events,
                 Verdict.impacts(events, seen.stream().filter(felt).toList()),

@@ -2,6 +2,7 @@ package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.cluster.Cluster;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.run.Run.Plan;
@@ -11,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The result of a run.
  *
+ * @param durability empty if the members have no journals, as in containers
  * @param lost votes that honest nodes gave up
  * @param events the faults that happened
  * @param impacts the effect of each of them on nodes, in the same order
@@ -23,6 +26,7 @@ import java.util.Locale;
  */
 public record Verdict(
         Judgement judgement,
+        Optional<Durability> durability,
         List<Observation> lost,
         List<PastFault> events,
         List<Impact> impacts,
@@ -72,6 +76,7 @@ public record Verdict(
                 "raw bytes signed %d, refused %d%n",
                 judgement.rawBytes(),
                 judgement.refusedRawBytes().size()));
+        durability.ifPresent(checked -> text.append(checked.text()).append('\n'));
         faults.forEach(fault -> text.append("FAULT: ").append(fault).append('\n'));
         return text.toString();
     }
