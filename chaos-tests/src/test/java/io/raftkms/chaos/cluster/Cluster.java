@@ -42,6 +42,11 @@ public interface Cluster extends AutoCloseable {
     /** What a member reports about the cluster; {@link ClusterStatus#NONE} if it does not answer. */
     ClusterStatus status(String member) throws InterruptedException;
 
+    /** Whether a member believes that it leads. Members on this machine answer without asking any other member. */
+    default boolean saysLeader(String member) throws InterruptedException {
+        return status(member).isLedBy(member);
+    }
+
     /** The content of a member's ledger. */
     LedgerView ledger(String member) throws IOException, InterruptedException;
 

@@ -91,7 +91,7 @@ public final class FreePorts {
         }
 
         /** Turns the warm-up off, because all members share this machine. */
-        static void withoutWarmUp(Path configuration) throws IOException {
+        public static void withoutWarmUp(Path configuration) throws IOException {
             replace(configuration, "[cluster]\n", "[cluster]\nwarm_up = false\n");
         }
 

@@ -215,7 +215,7 @@ public final class Member {
         return attempt(COMMAND, words);
     }
 
-    Program.Outcome attempt(Duration limit, String... words) throws IOException, InterruptedException {
+    public Program.Outcome attempt(Duration limit, String... words) throws IOException, InterruptedException {
         return program().run(limit, withConfiguration(words));
     }
 

@@ -20,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
@@ -39,6 +41,7 @@ public final class ProcessCluster implements Cluster {
     private static final Duration STOP = Duration.ofSeconds(40);
     private static final Duration THREADS = Duration.ofSeconds(30);
     private static final int TLS_EXIT = 13;
+    private static final int LAST_LINES = 10;
 
     private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -47,6 +50,7 @@ public final class ProcessCluster implements Cluster {
     private final Path directory;
     private final HttpClient http;
     private final List<Member> members;
+    private final List<Member> retired = new CopyOnWriteArrayList<>();
 
     private ProcessCluster(String chainId, Program program, Path directory, HttpClient http, List<Member> members) {
         this.chainId = chainId;
@@ -133,7 +137,7 @@ public final class ProcessCluster implements Cluster {
     }
 
     /** Adds a member whose home already exists. */
-    public Member join(String name, Path home, int httpPort) {
+    public synchronized Member join(String name, Path home, int httpPort) {
         Member member = new Member(program, name, home, directory.resolve(name + ".log"), httpPort, http);
         members.add(member);
         return member;
@@ -145,12 +149,33 @@ public final class ProcessCluster implements Cluster {
         member.process().close();
     }
 
+    /**
+     * Notes that the cluster has removed a member. Unlike after {@link #forget}, a fault that has hit the member can still
+     * be healed, but healing does not start the member. Its process may still run.
+     */
+    public synchronized void retire(Member member) {
+        retired.add(member);
+        members.remove(member);
+    }
+
+    /** Kills the retired members that have not exited by themselves. */
+    public void killRetired() throws InterruptedException {
+        for (Member member : retired) {
+            member.process().kill9();
+        }
+    }
+
     public List<Member> members() {
         return members;
     }
 
+    /** The present members and the retired members. */
+    public synchronized List<Member> everMembers() {
+        return Stream.concat(members.stream(), retired.stream()).toList();
+    }
+
     public Member member(String name) {
-        return members.stream()
+        return everMembers().stream()
                 .filter(member -> member.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no member " + name));
@@ -340,7 +365,7 @@ public final class ProcessCluster implements Cluster {
     }
 
     public Map<String, Long> processes() {
-        return members.stream()
+        return everMembers().stream()
                 .filter(Member::isAlive)
                 .collect(Collectors.toMap(
                         Member::name, member -> member.process().pid()));
@@ -365,8 +390,11 @@ public final class ProcessCluster implements Cluster {
     }
 
     @Override
-    public void start(String member) throws IOException {
-        member(member).start();
+    public synchronized void start(String name) throws IOException {
+        Member member = member(name);
+        if (!retired.contains(member)) {
+            member.start();
+        }
     }
 
     @Override
@@ -403,6 +431,11 @@ public final class ProcessCluster implements Cluster {
     }
 
     @Override
+    public boolean saysLeader(String member) throws InterruptedException {
+        return member(member).pages().saysLeader();
+    }
+
+    @Override
     public LedgerView ledger(String member) throws IOException {
         return member(member).ledger();
     }
@@ -413,23 +446,40 @@ public final class ProcessCluster implements Cluster {
     }
 
     /**
-     * Waits for all members. With a wrong clock, a member may have ended because its certificate seemed to be out of
-     * date; it is started again with the right clock.
+     * Starts a member again that has exited because its certificate seemed to be out of date under a wrong clock. Call this
+     * only after all faults are healed.
      */
+    public void restartIfExpired(Member member) {
+        ChildProcess process = member.process();
+        if (process != null && process.exitCode().orElse(0) == TLS_EXIT) {
+            try {
+                start(member.name());
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+    }
+
+    /**
+     * Like {@link #restartIfExpired}.
+     *
+     * @throws ConditionTimeoutException if the member has exited for another reason, because waiting for it is useless
+     */
+    public void requireRunning(Member member) {
+        restartIfExpired(member);
+        ChildProcess process = member.process();
+        if (process != null && process.exitCode().orElse(TLS_EXIT) != TLS_EXIT) {
+            throw new ConditionTimeoutException(member.name() + " has exited with code "
+                    + process.exitCode().orElseThrow() + ":\n" + process.logTail(LAST_LINES));
+        }
+    }
+
+    /** Waits for all members; see {@link #requireRunning}. */
     @Override
     public void awaitRecovery(Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
-            for (Member member : members) {
-                ChildProcess process = member.process();
-                if (process != null && process.exitCode().orElse(0) == TLS_EXIT) {
-                    try {
-                        member.start();
-                    } catch (IOException failed) {
-                        throw new UncheckedIOException(failed);
-                    }
-                }
-            }
+            members.forEach(this::requireRunning);
             try {
                 awaitReady(LOOK);
                 return;
@@ -444,7 +494,7 @@ public final class ProcessCluster implements Cluster {
 
     @Override
     public void leaveTraces(Path traces) throws IOException, InterruptedException {
-        for (Member member : members) {
+        for (Member member : everMembers()) {
             if (member.isAlive()) {
                 thaw(member.name());
                 member.pages().leave(member.name(), traces);
@@ -521,13 +571,13 @@ public final class ProcessCluster implements Cluster {
 
     @Override
     public void close() {
-        for (Member member : members) {
+        for (Member member : everMembers()) {
             ChildProcess process = member.process();
             if (process != null) {
                 process.terminate();
             }
         }
-        for (Member member : members) {
+        for (Member member : everMembers()) {
             ChildProcess process = member.process();
             if (process != null) {
                 process.close();
@@ -552,7 +602,19 @@ public final class ProcessCluster implements Cluster {
          * Members a, b and c, each listening on an address of its own. Others dial 127.0.0.1, where a proxy has to listen.
          */
         public static List<Place> apart() {
-            return List.of(at("a", "127.0.1.1"), at("b", "127.0.1.2"), at("c", "127.0.1.3"));
+            return apart(3);
+        }
+
+        /** Like {@link #apart()}, for any number of members. */
+        public static List<Place> apart(int members) {
+            return IntStream.range(0, members).mapToObj(Place::numbered).toList();
+        }
+
+        /** The place of one such member, counted from 0. The member after z is a1. */
+        public static Place numbered(int number) {
+            int letters = 26;
+            String name = Character.toString('a' + number % letters) + (number < letters ? "" : number / letters);
+            return at(name, "127.0.1." + (1 + number % 254));
         }
 
         private static Place at(String name, String bound) {

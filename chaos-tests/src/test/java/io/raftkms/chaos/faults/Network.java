@@ -5,18 +5,22 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -150,7 +154,16 @@ public final class Network implements AutoCloseable {
     /** The route from one member to another: its usual conditions, and those that faults add. Thread-safe. */
     public static final class Route {
         private final List<Conditions> imposed = new ArrayList<>();
+        /** For each open connection that was dialled along this route, the action that resets it. */
+        private final Set<Runnable> connections = ConcurrentHashMap.newKeySet();
+
         private Conditions usual = Conditions.CLEAR;
+        private boolean refusing;
+
+        /** The conditions that hold without a fault. */
+        public synchronized Conditions usual() {
+            return usual;
+        }
 
         /** Sets the conditions that hold without a fault. */
         public synchronized void usually(Conditions conditions) {
@@ -170,6 +183,39 @@ public final class Network implements AutoCloseable {
 
         public synchronized Conditions now() {
             return imposed.stream().reduce(usual, Conditions::and);
+        }
+
+        /** Resets those connections that were dialled along this route and that are chosen. */
+        void reset(BooleanSupplier chosen) {
+            for (Runnable reset : connections) {
+                if (chosen.getAsBoolean()) {
+                    reset.run();
+                }
+            }
+        }
+
+        /** Resets all connections that were dialled along this route, and every new one until {@link #accept}. */
+        void refuse() {
+            synchronized (this) {
+                refusing = true;
+            }
+            reset(() -> true);
+        }
+
+        synchronized void accept() {
+            refusing = false;
+        }
+
+        /** Notes a new connection, unless the route refuses it. */
+        synchronized boolean opens(Runnable reset) {
+            if (!refusing) {
+                connections.add(reset);
+            }
+            return !refusing;
+        }
+
+        void closed(Runnable reset) {
+            connections.remove(reset);
         }
 
         synchronized void awaitPassage() throws InterruptedException {
@@ -222,8 +268,13 @@ public final class Network implements AutoCloseable {
     static final class SocketOwners {
         private static final int LOCAL_ADDRESS = 1;
         private static final int INODE = 9;
+        private static final Pattern SPACES = Pattern.compile("\\s+");
 
         private final Path proc;
+        private final AtomicLong scansBegun = new AtomicLong();
+        private long lastScan;
+        private Map<String, Long> scanned = Map.of();
+        private Map<Integer, String> ownersByPort = Map.of();
 
         /** @param proc where proc is mounted */
         SocketOwners(Path proc) {
@@ -231,45 +282,50 @@ public final class Network implements AutoCloseable {
         }
 
         /**
-         * The process that dials from a port of loopback.
+         * The process that dials from a port of loopback. Callers that wait together share one scan. Members redial a dead
+         * member many times a second, and a scan for each dial would overload a busy machine.
          *
          * @param processes process ids by name
          */
         Optional<String> dialledFrom(int port, Map<String, Long> processes) throws IOException {
+            long tooOld = scansBegun.get();
+            synchronized (this) {
+                if (lastScan <= tooOld || !processes.equals(scanned)) {
+                    long scan = scansBegun.incrementAndGet();
+                    ownersByPort = scan(processes);
+                    scanned = processes;
+                    lastScan = scan;
+                }
+                return Optional.ofNullable(ownersByPort.get(port));
+            }
+        }
+
+        private Map<Integer, String> scan(Map<String, Long> processes) throws IOException {
+            Map<String, String> byDescriptor = new HashMap<>();
+            processes.forEach((name, pid) -> descriptors(pid).forEach(target -> byDescriptor.put(target, name)));
+            Map<Integer, String> byPort = new HashMap<>();
             for (String table : List.of("net/tcp", "net/tcp6")) {
                 if (!Files.exists(proc.resolve(table))) {
                     continue;
                 }
                 for (String line : Files.readAllLines(proc.resolve(table))) {
-                    String[] words = line.strip().split("\\s+");
-                    if (words.length > INODE && words[LOCAL_ADDRESS].endsWith(String.format(":%04X", port))) {
-                        Optional<String> owner = owner("socket:[" + words[INODE] + "]", processes);
-                        if (owner.isPresent()) {
-                            return owner;
-                        }
+                    String[] words = SPACES.split(line.strip(), INODE + 2);
+                    String owner = words.length > INODE ? byDescriptor.get("socket:[" + words[INODE] + "]") : null;
+                    if (owner != null) {
+                        String local = words[LOCAL_ADDRESS];
+                        byPort.putIfAbsent(Integer.parseInt(local.substring(local.indexOf(':') + 1), 16), owner);
                     }
                 }
             }
-            return Optional.empty();
+            return byPort;
         }
 
-        private Optional<String> owner(String socket, Map<String, Long> processes) {
-            return processes.entrySet().stream()
-                    .filter(process -> holds(process.getValue(), socket))
-                    .map(Map.Entry::getKey)
-                    .findFirst();
-        }
-
-        private boolean holds(long pid, String socket) {
-            try (DirectoryStream<Path> open = Files.newDirectoryStream(proc.resolve(pid + "/fd"))) {
-                for (Path descriptor : open) {
-                    if (link(descriptor).equals(socket)) {
-                        return true;
-                    }
-                }
-                return false;
-            } catch (IOException gone) {
-                return false;
+        /** The targets of a process' descriptors; none if it has ended. */
+        private List<String> descriptors(long pid) {
+            try (Stream<Path> open = Files.list(proc.resolve(pid + "/fd"))) {
+                return open.map(SocketOwners::link).toList();
+            } catch (IOException | UncheckedIOException gone) {
+                return List.of();
             }
         }
 

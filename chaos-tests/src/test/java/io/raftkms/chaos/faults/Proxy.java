@@ -84,24 +84,40 @@ final class Proxy implements AutoCloseable {
         Socket onwards = new Socket();
         open.add(accepted);
         open.add(onwards);
-        Runnable broken = () -> {
+        Runnable reset = () -> {
             end(accepted);
             end(onwards);
+        };
+        if (listener.isClosed()) {
+            // The connection was accepted while the member went away.
+            reset.run();
+            return;
+        }
+        try {
+            carry(accepted, onwards, routing.of(accepted), reset);
+        } catch (IOException unknownDialler) {
+            reset.run();
+        }
+    }
+
+    private void carry(Socket accepted, Socket onwards, Ways ways, Runnable reset) {
+        Runnable broken = () -> {
+            reset.run();
+            ways.there().closed(reset);
         };
         AtomicInteger directions = new AtomicInteger(2);
         Runnable over = () -> {
             if (directions.decrementAndGet() == 0) {
                 close(accepted);
                 close(onwards);
+                ways.there().closed(reset);
             }
         };
-        if (listener.isClosed()) {
-            // The connection was accepted while the member went away.
+        if (!ways.there().opens(reset)) {
             broken.run();
             return;
         }
         try {
-            Ways ways = routing.of(accepted);
             ways.there().awaitPassage();
             accepted.setTcpNoDelay(true);
             onwards.setTcpNoDelay(true);

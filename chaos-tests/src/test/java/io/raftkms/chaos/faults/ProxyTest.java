@@ -63,6 +63,38 @@ class ProxyTest {
         return new String(to.getInputStream().readNBytes(length), StandardCharsets.UTF_8);
     }
 
+    @Test
+    void resetsOnlyTheChosenConnectionsOfARoute() throws IOException {
+        there.reset(() -> false);
+        back.reset(() -> true);
+        send(dialler, "still");
+        assertThat(receive(accepted, 5)).isEqualTo("still");
+
+        there.reset(() -> true);
+
+        assertThatThrownBy(() -> receive(dialler, 1)).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void resetsOldAndNewConnectionsWhileARouteRefuses() throws IOException {
+        there.refuse();
+
+        assertThatThrownBy(() -> receive(dialler, 1)).isInstanceOf(SocketException.class);
+        assertThatThrownBy(() -> {
+                    try (Socket refused = new Socket(InetAddress.getLoopbackAddress(), proxy.port())) {
+                        receive(refused, 1);
+                    }
+                })
+                .isInstanceOf(SocketException.class);
+
+        there.accept();
+        try (Socket again = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
+                Socket arrived = member.accept()) {
+            send(again, "again");
+            assertThat(receive(arrived, 5)).isEqualTo("again");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void refusesWhoeverDialsWhileItIsAway(boolean byReset) throws IOException {

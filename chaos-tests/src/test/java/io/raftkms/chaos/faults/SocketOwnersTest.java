@@ -18,6 +18,19 @@ class SocketOwnersTest {
     private final SocketOwners owners = new SocketOwners(Path.of("/proc"));
 
     @Test
+    void findsAConnectionThatIsNewerThanTheLastScan() throws IOException {
+        Map<String, Long> processes = Map.of("b", ProcessHandle.current().pid());
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(owners.dialledFrom(0, processes)).isEmpty();
+
+            try (Socket dialler = new Socket(InetAddress.getLoopbackAddress(), server.getLocalPort())) {
+                assertThat(owners.dialledFrom(dialler.getLocalPort(), processes))
+                        .contains("b");
+            }
+        }
+    }
+
+    @Test
     void findsTheProcessThatDials() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket dialler = new Socket(InetAddress.getLoopbackAddress(), server.getLocalPort())) {

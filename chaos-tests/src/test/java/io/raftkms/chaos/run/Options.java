@@ -99,6 +99,19 @@ public final class Options {
     }
 
     /**
+     * The value that was given, or else the fallback, which is one of the options from then on.
+     *
+     * @throws IllegalArgumentException if the value is not among the allowed values
+     */
+    public String choice(String name, String fallback, String... allowed) {
+        String value = values.computeIfAbsent(name, absent -> fallback);
+        if (!List.of(allowed).contains(value)) {
+            throw new IllegalArgumentException(name + " must be " + String.join(" or ", allowed));
+        }
+        return value;
+    }
+
+    /**
      * A directory that does not exist yet.
      *
      * @param otherwise used if none was given; with a number behind it if an earlier run left something there

@@ -165,7 +165,7 @@ public final class Relays implements AutoCloseable {
         atNodes.forEach(hearing::see);
         ObjectMapper json = new ObjectMapper();
         int released = 0;
-        for (Member member : members.members()) {
+        for (Member member : members.everMembers()) {
             for (String text :
                     member.attempt("audit", "export", "--json").output().lines().toList()) {
                 JsonNode line = json.readTree(text);

@@ -1,11 +1,13 @@
 package io.raftkms.chaos.run;
 
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Schedule;
 import io.raftkms.chaos.faults.Schedule.Storm;
 import io.raftkms.chaos.faults.Schedule.Storm.Pace;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
+import io.raftkms.chaos.faults.Turbulence;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Judgement;
@@ -32,16 +34,28 @@ import java.util.function.Predicate;
  * Runs processes on this machine under a schedule of faults, and judges them by what an observer saw. As a program it has
  * the options of {@code chaos-tests/suites/storm}; exit code 0 only if everything held, 2 for wrong arguments.
  *
+ * @param kind what happens besides the schedule
  * @param directory empty, and with a short path, because unix sockets are created below it
  * @param out faults are printed here
  */
-public record StormRun(Program program, Plan plan, Path directory, PrintStream out) {
+public record StormRun(Program program, Plan plan, StormKind kind, Path directory, PrintStream out) {
     private static final String USAGE =
             "usage: [--seed S] [--seconds N] [--script NAME] [--honest N] [--hostile N] [--distance D] [--rate R]"
-                    + " [--raw-bytes N] [--bundle DIR] [--workplace DIR]";
+                    + " [--raw-bytes N] [--members 3|5] [--small-logs yes|no] [--changes yes|no]"
+                    + " [--turbulence yes|no] [--bundle DIR] [--workplace DIR]";
     private static final String DEFAULTS = "--seconds 60 --honest 1 --hostile 0 --distance lan --rate 50 --raw-bytes 0";
     private static final Duration SIGNATURE = Duration.ofSeconds(60);
     private static final int SIGNATURES_BEFORE = 20;
+
+    /** A storm that has only the faults of its schedule. */
+    public StormRun(Program program, Plan plan, Path directory, PrintStream out) {
+        this(program, plan, StormKind.PLAIN, directory, out);
+    }
+
+    /** The storm of {@code suites/storm} with these options, such as {@code --seed 7 --seconds 30}. */
+    public static StormRun of(Program program, Path directory, PrintStream out, String... options) throws IOException {
+        return of(program, directory, out, Options.parse(USAGE, DEFAULTS, options));
+    }
 
     public static void main(String[] arguments) throws Exception {
         Options.run(USAGE, DEFAULTS, arguments, StormRun::run);
@@ -50,6 +64,18 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
     private static boolean run(Options options) throws Exception {
         Path bundle = options.newDirectory("--bundle", "target/chaos-bundle");
         Program program = Program.find();
+        return options.inWorkplace(directory -> {
+            StormRun storm = of(program, directory, System.out, options);
+            System.out.println("again: " + storm.plan().again());
+            System.out.print(storm.plan().schedule().script());
+            Verdict verdict = storm.run(bundle);
+            System.out.print(verdict.text());
+            System.out.println(verdict.passed() ? "all of it held" : "NOT all of it held; " + bundle);
+            return verdict.passed();
+        });
+    }
+
+    private static StormRun of(Program program, Path directory, PrintStream out, Options options) throws IOException {
         long seed = options.seed();
         Schedule schedule;
         Optional<String> script = options.given("--script");
@@ -60,6 +86,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
             schedule =
                     Schedule.random(seed, Duration.ofSeconds(options.number("--seconds")), EnumSet.allOf(Fault.class));
         }
+        StormKind kind = (script.isPresent() ? StormKind.PLAIN : StormKind.drawn(seed)).overriddenBy(options);
         Plan plan = new Plan(
                 seed,
                 schedule,
@@ -69,14 +96,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
                 options.number("--rate"),
                 options.number("--raw-bytes"),
                 options.without("--bundle", "--workplace").line("chaos-tests/suites/storm"));
-        System.out.println("again: " + plan.again());
-        System.out.print(plan.schedule().script());
-        return options.inWorkplace(directory -> {
-            Verdict verdict = new StormRun(program, plan, directory, System.out).run(bundle);
-            System.out.print(verdict.text());
-            System.out.println(verdict.passed() ? "all of it held" : "NOT all of it held; " + bundle);
-            return verdict.passed();
-        });
+        return new StormRun(program, plan, kind, directory, out);
     }
 
     /**
@@ -85,13 +105,19 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
      * @param bundle directory for that bundle; must not exist
      */
     public Verdict run(Path bundle) throws IOException, InterruptedException, MalformedException {
-        return Run.with(program, plan, directory, LoopKind.NEW, seen -> {}, run -> {
+        List<Place> places = Place.apart(kind.members());
+        return Run.with(program, plan, places, directory, LoopKind.NEW, seen -> {}, run -> {
             Bundle traces = new Bundle(bundle, plan, List.of(run.observations()), run.members());
-            try {
+            try (LogActivity activity = new LogActivity(run.members())) {
+                Program build = kind.smallLogs() ? SmallLogs.build(program, directory.resolve("build")) : program;
+                run.members().members().forEach(member -> member.become(build));
                 run.begin(SIGNATURES_BEFORE);
-                Verdict verdict = underFire(run);
+                MemberChanges changes = new MemberChanges(run, program, build, places, plan.seed(), out);
+                Verdict verdict = underFire(run, changes);
+                String reached = activity.counts().text() + ", " + changes.text() + "\n";
+                out.print(reached);
                 if (!verdict.passed()) {
-                    traces.leave(verdict.text());
+                    traces.leave(reached + verdict.text());
                 }
                 return verdict;
             } catch (IOException | InterruptedException | MalformedException | RuntimeException failed) {
@@ -101,14 +127,32 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         });
     }
 
-    private Verdict underFire(Run run) throws IOException, InterruptedException, MalformedException {
+    /** Runs the schedule and whatever goes with it. Afterwards all faults are healed, and no change is under way. */
+    private List<PastFault> play(Run run, MemberChanges changes) throws IOException, InterruptedException {
         List<PastFault> events = new ArrayList<>();
-        new Storm(run::nemesis, run.observer()::nowNanos, event -> {
-                    events.add(event);
-                    out.println(event.fault() + " of " + event.on() + " for "
-                            + event.lasted().toMillis() + " ms");
-                })
-                .run(plan.schedule(), Pace.fromNow());
+        Storm storm = new Storm(run::nemesis, run.observer()::nowNanos, event -> {
+            events.add(event);
+            out.println(event.fault() + " of " + event.on() + " for "
+                    + event.lasted().toMillis() + " ms");
+        });
+        try (changes) {
+            if (kind.changes()) {
+                changes.begin();
+            }
+            try (Turbulence turbulence = new Turbulence(run.targets(), plan.seed(), cut -> {})) {
+                if (kind.turbulence()) {
+                    turbulence.begin();
+                }
+                storm.run(plan.schedule(), Pace.fromNow());
+            }
+            changes.finish();
+        }
+        return events;
+    }
+
+    private Verdict underFire(Run run, MemberChanges changes)
+            throws IOException, InterruptedException, MalformedException {
+        List<PastFault> events = play(run, changes);
         out.printf(Locale.ROOT, "all worked again after %d ms%n", run.calmDown().toMillis());
         long calm = run.observer().nowNanos();
         Blackout blackout = new Blackout(run);
