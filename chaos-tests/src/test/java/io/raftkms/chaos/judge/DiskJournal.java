@@ -59,6 +59,15 @@ public final class DiskJournal {
         void see(Event event) throws MalformedException;
     }
 
+    /** The journals in the subdirectories of a directory. */
+    public static List<Path> below(Path machines) throws IOException {
+        try (Stream<Path> places = Files.list(machines)) {
+            return places.map(place -> place.resolve(DIRECTORY))
+                    .filter(Files::isDirectory)
+                    .toList();
+        }
+    }
+
     /**
      * Tells the listener of all new records up to a time.
      *

@@ -8,7 +8,6 @@ import io.raftkms.chaos.judge.Durability.Kind;
 import io.raftkms.chaos.judge.LogEntry.Id;
 import io.raftkms.chaos.judge.MajorityLog.Stored;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Checks S2 for every signature: nothing counts before it is on disk. It replays the {@link DiskJournal}s of all members,
@@ -85,20 +83,12 @@ public final class DurabilityCheck {
      */
     public Durability judge() throws IOException, MalformedException {
         long now = ticks.getAsLong();
-        journals.read(findJournals(), now, this::replay);
+        journals.read(DiskJournal.below(machines), now, this::replay);
         unchecked.forEach(this::checkSignature);
         unchecked.clear();
         breaches.sort(Comparator.comparingLong(Breach::nanos));
         long claimed = claims.values().stream().mapToLong(Long::longValue).sum();
         return new Durability(signatures, claimed, List.copyOf(breaches), missing());
-    }
-
-    private List<Path> findJournals() throws IOException {
-        try (Stream<Path> places = Files.list(machines)) {
-            return places.map(place -> place.resolve(DiskJournal.DIRECTORY))
-                    .filter(Files::isDirectory)
-                    .toList();
-        }
     }
 
     private void replay(Event event) throws MalformedException {

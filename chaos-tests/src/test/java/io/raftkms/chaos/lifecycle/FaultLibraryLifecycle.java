@@ -7,6 +7,7 @@ import io.raftkms.chaos.faults.Machine.DiskError;
 import io.raftkms.chaos.faults.Machine.Moment;
 import io.raftkms.chaos.faults.PreloadedMachine;
 import io.raftkms.chaos.faults.PreloadedMachine.FaultLibrary;
+import io.raftkms.chaos.judge.DiskJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +139,29 @@ class FaultLibraryLifecycle {
         machine.stutter(0, Duration.ZERO, Duration.ZERO);
         assertThat(shell.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(done).hasSize(40);
+    }
+
+    @Test
+    void theJournalHasWhatEachSuccessfulFsyncCoveredAndEachClaimBeforeIt() throws Exception {
+        long begin = System.nanoTime();
+        run("mkdir current; printf one > current/log_0-1; printf claim > run.json; sync current/log_0-1");
+        machine.diskFails(Call.FSYNC, DiskError.EIO);
+        run("printf two >> current/log_0-1; sync current/log_0-1; exit 0");
+
+        Path journal = directory.resolve("machine").resolve(DiskJournal.DIRECTORY);
+        StringBuilder records = new StringBuilder();
+        try (Stream<Path> files = Files.list(journal)) {
+            for (Path file : files.sorted().toList()) {
+                records.append(Files.readString(file));
+            }
+        }
+        Matcher found = Pattern.compile("\\d+ reset 0 0 0 0 disk\n"
+                        + "\\d+ wrote 0 0 0 5 run.json\nclaim"
+                        + "(\\d+) synced (\\d+) 0 3 3 log_0-1\none"
+                        + "\\d+ names 0 0 0 \\d+ current\n\\2 f log_0-1\n")
+                .matcher(records);
+        assertThat(found.matches()).as("%s", records).isTrue();
+        assertThat(Long.parseLong(found.group(1))).isBetween(begin, System.nanoTime());
     }
 
     @Test

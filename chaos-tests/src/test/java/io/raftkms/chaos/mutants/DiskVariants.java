@@ -9,18 +9,35 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Mutants that forget, or trust a disk that has forgotten. */
+/** Mutants that forget, trust a disk that has forgotten, or count what is not on disk yet. */
 final class DiskVariants {
     private static final String CONSENSUS = "consensus/src/main/java/io/raftkms/consensus/";
     private static final String STATE = CONSENSUS + "ledger/StateCodec.java";
     private static final String STORAGE = CONSENSUS + "storage/";
     private static final String HELLO = CONSENSUS + "hello/";
+    private static final String RATIS = CONSENSUS + "ratis/";
 
     private DiskVariants() {}
 
     static List<Variant> all() {
         Scene restart = new StoppedAndStarted();
+        Trial storms = new RandomStorms();
         return List.of(
+                new Variant(
+                        "acknowledges-unsynced",
+                        "A follower acknowledges resent entries before their fsync.",
+                        List.of(new Edit(
+                                RATIS + "RaftGate.java",
+                                "new FsyncedReplies(durable::index,",
+                                "new FsyncedReplies(() -> Long.MAX_VALUE,")),
+                        storms,
+                        Set.of(Finding.S2)),
+                new Variant(
+                        "trusts-flush-index",
+                        "Ratis commits and applies by its own flush index, also while a truncation is pending.",
+                        List.of(new Edit(RATIS + "DurableLog.java", "return index();", "return super.get();")),
+                        storms,
+                        Set.of(Finding.S2)),
                 new Variant(
                         "mark-not-in-snapshots",
                         "Snapshots store the key's first mark instead of its current mark.",

@@ -1,7 +1,6 @@
 package io.raftkms.chaos.mutants;
 
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Checker;
 import io.raftkms.chaos.judge.Checker.Hearing;
 import io.raftkms.chaos.judge.Checker.Promise;
@@ -9,7 +8,6 @@ import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.mutants.ChangedBuild.Edit;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,48 +104,14 @@ public final class Mutants {
                 .filter(one -> one.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no variant " + name));
-        Scene scene = variant.scene();
-        Ending broken = play(name, scene, variant.edits());
+        Trial scene = variant.scene();
+        Ending broken = scene.run(program, name, variant.edits());
         Ending control = sound.get(scene.name());
         if (control == null) {
-            control = play(name, scene, List.of());
+            control = scene.run(program, name, List.of());
             sound.put(scene.name(), control);
         }
         return Row.of(variant, broken, control);
-    }
-
-    private Ending play(String variant, Scene scene, List<Edit> edits) throws Exception {
-        Path directory = Workplace.create();
-        boolean asItShould = false;
-        try {
-            ChangedBuild build = new ChangedBuild(program);
-            Program common = build.with(scene.common(), directory.resolve("common"));
-            List<Edit> all = new ArrayList<>(scene.common());
-            all.addAll(edits);
-            Program broken = build.with(all, directory.resolve("broken"));
-            long begin = System.nanoTime();
-            try (MutantStage stage = new MutantStage(member -> scene.breaks(member) ? broken : common, directory)) {
-                try {
-                    List<Finding> findings = scene.play(stage);
-                    Ending ending = stage.ended(findings, Duration.ofNanos(System.nanoTime() - begin));
-                    asItShould = edits.isEmpty() == ending.clean();
-                    if (!asItShould) {
-                        stage.leaveTraces(variant);
-                    }
-                    return ending;
-                } catch (Exception failed) {
-                    stage.leaveTraces(variant);
-                    stage.dump();
-                    throw failed;
-                }
-            }
-        } finally {
-            if (asItShould) {
-                Workplace.remove(directory);
-            } else {
-                System.out.println("kept: " + directory);
-            }
-        }
     }
 
     /**
@@ -159,7 +123,7 @@ public final class Mutants {
      * @param scene shows the effect
      * @param caughtBy at least one of these must find it
      */
-    record Variant(String name, String what, List<Edit> edits, Scene scene, Set<String> caughtBy) {}
+    record Variant(String name, String what, List<Edit> edits, Trial scene, Set<String> caughtBy) {}
 
     /**
      * The result of a scene.
@@ -222,8 +186,8 @@ public final class Mutants {
         static final String START_CHECK = "start check";
 
         /**
-         * Released, but not on the disks of a majority. The code that starts the members finds this, not the judge of
-         * observations.
+         * Something counted before it was on disk, or a majority has forgotten it. The judge finds the former in a
+         * storm. The code that starts the members finds the latter.
          */
         static final String S2 = "S2";
 

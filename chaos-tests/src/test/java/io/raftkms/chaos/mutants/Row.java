@@ -3,7 +3,6 @@ package io.raftkms.chaos.mutants;
 import io.raftkms.chaos.mutants.Mutants.Ending;
 import io.raftkms.chaos.mutants.Mutants.Finding;
 import io.raftkms.chaos.mutants.Mutants.Variant;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The results of a mutant, and of the sound signer in the same scene.
  *
- * @param caught whether one of the expected checks found the mutant within {@link #SIGNATURES} and {@link #TIME}, and
+ * @param caught whether one of the expected checks found the mutant within the limits of its scene, and
  *     nothing was found in the sound signer
  * @param by what found something, the first one first
  * @param after how many signatures had been released when an expected check found something; all if none did
@@ -30,12 +29,6 @@ public record Row(
         double seconds,
         String sound,
         List<String> details) {
-    /** A mutant must be caught within this many signatures. */
-    static final int SIGNATURES = 2_000;
-
-    /** A mutant must be caught within this time. */
-    static final Duration TIME = Duration.ofMinutes(5);
-
     private static final int SHOWN = 3;
     private static final double MILLIS = 1_000.0;
     private static final String FORMAT = "| %-21s | %-33s | %-11s | %10s | %7s | %s |";
@@ -46,8 +39,8 @@ public record Row(
                 variant.name(),
                 variant.scene().name(),
                 broken.after(variant.caughtBy()).isPresent()
-                        && after <= SIGNATURES
-                        && broken.took().compareTo(TIME) <= 0
+                        && after <= variant.scene().limit().signatures()
+                        && broken.took().compareTo(variant.scene().limit().time()) <= 0
                         && control.clean(),
                 broken.by(),
                 after,
@@ -85,7 +78,7 @@ public record Row(
                         "", control.notes().stream().map(note -> "; " + note).toList());
     }
 
-    private static List<String> details(Scene scene, Ending broken, Ending control) {
+    private static List<String> details(Trial scene, Ending broken, Ending control) {
         List<String> lines = new ArrayList<>(List.of(scene.what()));
         lines.addAll(broken.notes());
         Map<String, Integer> shown = new TreeMap<>();

@@ -2,16 +2,19 @@ package io.raftkms.chaos.mutants;
 
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.CelestiaRequest;
 import io.raftkms.chaos.mutants.ChangedBuild.Edit;
 import io.raftkms.chaos.mutants.MutantStage.Asker;
+import io.raftkms.chaos.mutants.Mutants.Ending;
 import io.raftkms.chaos.mutants.Mutants.Finding;
 import io.raftkms.chaos.validators.ValidatorNode.Answer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,30 +27,46 @@ import java.util.concurrent.Future;
  * Brings members into a state in which only one safeguard is left. A sound signer gets through the scene; a mutant must
  * be caught.
  */
-abstract class Scene {
-    private final String name;
-    private final String what;
+abstract class Scene extends Trial {
+    private static final Limit LIMIT = new Limit(2_000, Duration.ofMinutes(5));
 
-    /**
-     * @param name in a few words
-     * @param what happens, in sentences
-     */
     Scene(String name, String what) {
-        this.name = name;
-        this.what = what;
+        super(name, what, LIMIT);
     }
 
-    final String name() {
-        return name;
-    }
-
-    final String what() {
-        return what;
-    }
-
-    /** Changes in all members, sound or broken, if the scene is only possible with another build. */
-    List<Edit> common() {
-        return List.of();
+    @Override
+    final Ending run(Program program, String variant, List<Edit> edits) throws Exception {
+        Path directory = Workplace.create();
+        boolean asItShould = false;
+        try {
+            ChangedBuild build = new ChangedBuild(program);
+            Program common = build.with(common(), directory.resolve("common"));
+            List<Edit> all = new ArrayList<>(common());
+            all.addAll(edits);
+            Program broken = build.with(all, directory.resolve("broken"));
+            long begin = System.nanoTime();
+            try (MutantStage stage = new MutantStage(member -> breaks(member) ? broken : common, directory)) {
+                try {
+                    List<Finding> findings = play(stage);
+                    Ending ending = stage.ended(findings, Duration.ofNanos(System.nanoTime() - begin));
+                    asItShould = edits.isEmpty() == ending.clean();
+                    if (!asItShould) {
+                        stage.leaveTraces(variant);
+                    }
+                    return ending;
+                } catch (Exception failed) {
+                    stage.leaveTraces(variant);
+                    stage.dump();
+                    throw failed;
+                }
+            }
+        } finally {
+            if (asItShould) {
+                Workplace.remove(directory);
+            } else {
+                System.out.println("kept: " + directory);
+            }
+        }
     }
 
     /** Whether this member is broken when the signer is a mutant. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Schedule;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.run.Run.Distance;
 import io.raftkms.chaos.run.Run.Plan;
 import io.raftkms.chaos.run.Soak.SoakPlan;
@@ -133,6 +134,17 @@ class ChronicleTest {
         chronicle.closeChapter(List.of(event(Fault.CUT, 1000, 10_000), event(Fault.NODES_HANG, 20_000, 29_900)), false);
 
         assertThat(result().longestWaitMillis()).isEqualTo(800);
+    }
+
+    @Test
+    void failsIfASignatureWasReleasedEarly() {
+        Durability.Breach early = new Durability.Breach(Durability.Kind.RELEASED_EARLY, 0, "early");
+
+        chronicle.judged(new Durability(9, 30, List.of(early), List.of()));
+
+        assertThat(result().signaturesChecked()).isEqualTo(9);
+        assertThat(result().releasedEarly()).isOne();
+        assertThat(result().passed()).isFalse();
     }
 
     private SoakResult result() {

@@ -16,14 +16,17 @@ import io.raftkms.chaos.faults.Schedule;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Checker;
+import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.DurabilityCheck;
 import io.raftkms.chaos.judge.Observation;
+import io.raftkms.chaos.judge.Observation.ObservationFiles;
 import io.raftkms.chaos.judge.Observer.ObserverFile;
 import io.raftkms.chaos.judge.Observer.Overheard;
 import io.raftkms.chaos.run.Options.EndsWithUs;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,6 +64,12 @@ public record Run(
         DurabilityCheck durability,
         Path observations,
         Released released) {
+    /** The name of the observer's first file in the run's directory. */
+    public static final String OBSERVATIONS = "observations.jsonl";
+
+    /** The file in the run's directory that relates the times of the observations to those of the journals. */
+    private static final String TICK_ZERO = "tick-zero";
+
     private static final String CHAIN_ID = "raftkms-chaos";
     /** {@code RAFTKMS_GUESS_VOTES=yes} lets members reserve votes before the nodes ask for them. */
     private static final boolean GUESSING = "yes".equals(System.getenv("RAFTKMS_GUESS_VOTES"));
@@ -208,7 +217,7 @@ public record Run(
             Body<T> body)
             throws IOException, InterruptedException, MalformedException {
         ConsensusKey key = ConsensusKey.generate(directory.resolve("key.json"));
-        Path observations = directory.resolve("observations.jsonl");
+        Path observations = directory.resolve(OBSERVATIONS);
         Released released = new Released();
         try (ObserverFile observer = new ObserverFile(observations, Clock.systemUTC());
                 Nodes nodes = new Nodes(CHAIN_ID, plan, new Overheard(observer, released.andThen(listener)), first);
@@ -248,14 +257,49 @@ public record Run(
                 machines.add(member);
             }
             Targets targets = new Targets(members, network, nodes.names(), new Random(plan.seed()), machines.byName);
-            DurabilityCheck durability = new DurabilityCheck(directory, observer.epochOfTickZero(), System::nanoTime);
+            Path tickZero = Files.writeString(directory.resolve(TICK_ZERO + ".new"), "" + observer.epochOfTickZero());
+            Files.move(tickZero, directory.resolve(TICK_ZERO));
+            DurabilityCheck durability = durabilityIn(directory).orElseThrow();
             Checker judge = new Checker(
                     Set.of(key.publicKey()),
                     plan.rawBytes() > 0 ? Set.of(CHAIN_ID) : Set.of(),
                     GUESSING ? Set.of(CHAIN_ID) : Set.of());
-            return body.on(new Run(
-                    members, targets, nodes, relays, observer, machines, judge, durability, observations, released));
+            return new Run(
+                            members,
+                            targets,
+                            nodes,
+                            relays,
+                            observer,
+                            machines,
+                            judge,
+                            durability,
+                            observations,
+                            released)
+                    .play(body);
         }
+    }
+
+    /** A breach of S2 can make a member refuse to start, so a run that ends with an error also reports its breaches. */
+    private <T> T play(Body<T> body) throws IOException, InterruptedException, MalformedException {
+        try {
+            return body.on(this);
+        } catch (IOException | RuntimeException failed) {
+            try {
+                Durability found = durability.judge(ObservationFiles.read(List.of(observations)));
+                failed.addSuppressed(new IllegalStateException("until then: " + found.text() + " " + found.faults()));
+            } catch (IOException | MalformedException unreadable) {
+                failed.addSuppressed(unreadable);
+            }
+            throw failed;
+        }
+    }
+
+    /** A new check of the run in this directory, which may still go on; empty if its members are not prepared yet. */
+    public static Optional<DurabilityCheck> durabilityIn(Path directory) throws IOException {
+        Path file = directory.resolve(TICK_ZERO);
+        return Files.exists(file)
+                ? Optional.of(new DurabilityCheck(directory, Long.parseLong(Files.readString(file)), System::nanoTime))
+                : Optional.empty();
     }
 
     private static Map<String, Long> processes(ProcessCluster members, Relays relays) {

@@ -7,6 +7,7 @@ import io.raftkms.chaos.faults.Schedule;
 import io.raftkms.chaos.faults.Schedule.Storm;
 import io.raftkms.chaos.faults.Schedule.Storm.Pace;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
+import io.raftkms.chaos.faults.Turbulence;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Checker.Hearing;
 import io.raftkms.chaos.judge.Checker.Violation;
@@ -56,7 +57,7 @@ public final class Soak {
     /** How the faults of a chapter follow one another. Chapters take turns. All of them end with every member killed. */
     private enum ChapterKind {
         /**
-         * Faults follow one another and overlap. All are healed, and members and nodes have recovered, when all members
+         * Faults follow one another and overlap, on top of {@link Turbulence}. All are healed, and members and nodes have recovered, when all members
          * are killed.
          */
         STORM,
@@ -229,7 +230,7 @@ public final class Soak {
             progress.at((i + 1) + " of " + chapters.size() + ", " + kind);
             List<PastFault> events = new ArrayList<>();
             try {
-                underFire(kind, chapters.get(i), events);
+                underFire(kind, chapters.get(i), soak.plan().seed() + i, events);
             } catch (IOException | RuntimeException failed) {
                 // What was seen until then is judged all the same.
                 chronicle.brokeOff(failed.toString());
@@ -263,8 +264,10 @@ public final class Soak {
     /**
      * Runs the faults of a chapter, and kills all members. When this returns, a majority has shown what it knows, all
      * members run, and no node waits for an answer.
+     *
+     * @param seed of the chapter's turbulence
      */
-    private void underFire(ChapterKind kind, Schedule schedule, List<PastFault> events)
+    private void underFire(ChapterKind kind, Schedule schedule, long seed, List<PastFault> events)
             throws IOException, InterruptedException {
         Storm storm = new Storm(
                 entry -> ongoing.noting(entry, run.nemesis(entry)),
@@ -280,11 +283,17 @@ public final class Soak {
         };
         switch (kind) {
             case STORM -> {
-                storm.run(schedule, Pace.fromNow());
+                try (Turbulence turbulence = Turbulence.begin(run.targets(), seed, chronicle.outages::note)) {
+                    storm.run(schedule, Pace.fromNow());
+                }
                 chronicle.recovered("a storm", run.calmDown());
                 killAll.run();
             }
-            case CUT_SHORT -> storm.run(schedule, Pace.fromNow(), killAll);
+            case CUT_SHORT -> {
+                try (Turbulence turbulence = Turbulence.begin(run.targets(), seed, chronicle.outages::note)) {
+                    storm.run(schedule, Pace.fromNow(), killAll);
+                }
+            }
             case ONE_BY_ONE -> {
                 long end = System.nanoTime() + soak.chapter().toNanos();
                 for (Schedule.Entry entry : schedule.entries()) {

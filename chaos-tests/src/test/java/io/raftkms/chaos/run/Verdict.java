@@ -2,6 +2,7 @@ package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.cluster.Cluster;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
+import io.raftkms.chaos.judge.DiskJournal;
 import io.raftkms.chaos.judge.Durability;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of a run.
@@ -85,7 +87,7 @@ public record Verdict(
      * The directory that a failed run leaves: everything that helps to explain the failure, and the command that repeats
      * the run. Nothing is written before {@link #leave}.
      *
-     * @param observations files of the observer; missing ones are skipped
+     * @param observations files of the observer; missing ones are skipped. The machines' journals are beside them
      */
     public record Bundle(Path directory, Plan plan, List<Path> observations, Cluster cluster) {
         /**
@@ -117,6 +119,20 @@ public record Verdict(
                 }
             }
             cluster.leaveTraces(Files.createDirectories(directory.resolve("members")));
+            if (!observations.isEmpty()) {
+                copyJournals(observations.get(0).getParent());
+            }
+        }
+
+        private void copyJournals(Path run) throws IOException {
+            for (Path journal : DiskJournal.below(run)) {
+                Path copy = Files.createDirectories(directory.resolve(run.relativize(journal)));
+                try (Stream<Path> files = Files.list(journal)) {
+                    for (Path file : files.toList()) {
+                        Files.copy(file, copy.resolve(file.getFileName()));
+                    }
+                }
+            }
         }
     }
 
