@@ -51,6 +51,8 @@ public final class ProcessCluster implements Cluster {
     private final HttpClient http;
     private final List<Member> members;
     private final List<Member> retired = new CopyOnWriteArrayList<>();
+    private volatile Duration leaderLimit = LEADER;
+    private volatile Duration enrolmentLimit = READY;
 
     private ProcessCluster(String chainId, Program program, Path directory, HttpClient http, List<Member> members) {
         this.chainId = chainId;
@@ -228,7 +230,7 @@ public final class ProcessCluster implements Cluster {
     /** Enrols the key on a new chain, and waits until every member is ready. */
     public void enrolNewChain() {
         onLeader("state", "init", "--chain-id", chainId, "--new-chain");
-        awaitReady(READY);
+        awaitReady(enrolmentLimit);
     }
 
     /** Runs a command on the leader, even if leadership moves, and returns its output. The command must succeed. */
@@ -242,13 +244,13 @@ public final class ProcessCluster implements Cluster {
 
     /** Runs a command on the leader, again and again, until it ends as wanted. */
     public Program.Outcome onLeader(Predicate<Program.Outcome> wanted, String... words) {
-        return awaiting(String.join(" ", words), LEADER)
+        return awaiting(String.join(" ", words), leaderLimit)
                 .until(() -> awaitLeader().attempt(words), wanted);
     }
 
     /** Like {@link Member#attemptAtTerminal}, on the leader, even if leadership moves. */
     public Program.Outcome onLeaderAtTerminal(String typed, String... words) {
-        return awaiting(String.join(" ", words), LEADER)
+        return awaiting(String.join(" ", words), leaderLimit)
                 .until(
                         () -> awaitLeader().attemptAtTerminal(typed, words),
                         outcome -> !AGAIN.contains(outcome.exitCode()));
@@ -282,7 +284,7 @@ public final class ProcessCluster implements Cluster {
     /** Waits for a member that reports that it leads. */
     public Member awaitLeader() {
         // A member asks all others before it reports a status, so only a member that seems to lead is asked for one.
-        return awaiting("a leader", LEADER)
+        return awaiting("a leader", leaderLimit)
                 .until(
                         () -> first(member ->
                                 member.pages().saysLeader() && member.status().isLedBy(member.name())),
@@ -331,7 +333,7 @@ public final class ProcessCluster implements Cluster {
 
     /** Repeats the transfer until the target leads: on a busy machine another member can win the election. */
     public void transferTo(Member target) {
-        awaiting("leadership on " + target.name(), LEADER).until(() -> {
+        awaiting("leadership on " + target.name(), leaderLimit).until(() -> {
             Member leader = awaitLeader();
             if (leader != target) {
                 leader.transferTo(target);
@@ -353,6 +355,12 @@ public final class ProcessCluster implements Cluster {
                         },
                         all -> all.stream().distinct().count() == 1)
                 .get(0);
+    }
+
+    /** Extends the waits for a leader and for a command on the leader, and the wait in {@link #enrolNewChain}. */
+    public void bePatient(Duration limit) {
+        leaderLimit = limit;
+        enrolmentLimit = limit;
     }
 
     private static ConditionFactory awaiting(String what, Duration limit) {

@@ -16,12 +16,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Faults that never pause, beneath those of a schedule. One thread delays single fsyncs, and another thread cuts and resets
+ * Continuous faults beneath those of a schedule. One thread delays single fsyncs, and another thread cuts and resets
  * connections between members. Neither knows of the other, so elections, resent entries and truncations meet slow fsyncs
  * in every order.
+ *
+ * <p>If nothing is signed for a while, both threads pause until the next signature. On a busy machine, elections would
+ * otherwise fail until the storm is over, and the judge would have no signatures to check.
  *
  * <p>The seed gives the same sequence of conditions again. The leader, and the fsyncs and connections that are hit, depend
  * on timing.
@@ -29,7 +33,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Turbulence implements AutoCloseable {
     /** The chance that an fsync is delayed, and the range of its delay. */
-    record Stutter(int percent, int leastMillis, int mostMillis) {}
+    record Stutter(int percent, int leastMillis, int mostMillis) {
+        void applyTo(Machine machine) throws IOException {
+            machine.stutter(percent, Duration.ofMillis(leastMillis), Duration.ofMillis(mostMillis));
+        }
+    }
 
     /** Its chance is above zero, because zero would also end the delays that have begun. */
     private static final Stutter NEARLY_STEADY = new Stutter(1, 1, 50);
@@ -83,6 +91,34 @@ public final class Turbulence implements AutoCloseable {
         }
     }
 
+    /** Tells whether signing has stalled. Thread-safe. */
+    static final class Progress {
+        /** Longer than the longest delay of an fsync, and than any cut. */
+        static final Duration STALL = Duration.ofSeconds(5);
+
+        private final LongSupplier signatures;
+        private final LongSupplier clockNanos;
+        private long signed = -1;
+        private long sinceNanos;
+
+        Progress(LongSupplier signatures, LongSupplier clockNanos) {
+            this.signatures = signatures;
+            this.clockNanos = clockNanos;
+        }
+
+        synchronized boolean hasStalled() {
+            long now = clockNanos.getAsLong();
+            long count = signatures.getAsLong();
+            if (count != signed) {
+                signed = count;
+                sinceNanos = now;
+            }
+            return now - sinceNanos > STALL.toNanos();
+        }
+    }
+
+    private static final int PAUSE_MILLIS = 500;
+
     @FunctionalInterface
     private interface Round {
         void play() throws IOException, InterruptedException;
@@ -90,6 +126,7 @@ public final class Turbulence implements AutoCloseable {
 
     private final Targets targets;
     private final Consumer<PastFault> told;
+    private final Progress progress;
     private final SplittableRandom disks;
     private final SplittableRandom spells;
     private final SplittableRandom connections;
@@ -100,9 +137,11 @@ public final class Turbulence implements AutoCloseable {
      * Does nothing before {@link #begin}.
      *
      * @param targets with a machine for each member
+     * @param signatures the number of signatures that nodes have received so far
      * @param told receives each cut when it has ended, from another thread
      */
-    public Turbulence(Targets targets, long seed, Consumer<PastFault> told) {
+    public Turbulence(Targets targets, long seed, LongSupplier signatures, Consumer<PastFault> told) {
+        progress = new Progress(signatures, System::nanoTime);
         this.targets = targets;
         this.told = told;
         SplittableRandom random = new SplittableRandom(seed);
@@ -111,21 +150,31 @@ public final class Turbulence implements AutoCloseable {
         connections = random.split();
     }
 
-    public static Turbulence begin(Targets targets, long seed, Consumer<PastFault> told) {
-        Turbulence turbulence = new Turbulence(targets, seed, told);
+    public static Turbulence begin(Targets targets, long seed, LongSupplier signatures, Consumer<PastFault> told) {
+        Turbulence turbulence = new Turbulence(targets, seed, signatures, told);
         turbulence.begin();
         return turbulence;
     }
 
-    public void begin() {
-        repeat("turbulent-disks", this::changeOneDisk);
-        repeat("turbulent-network", () -> play(Spell.draw(spells)));
+    /** Never pauses. */
+    public static Turbulence begin(Targets targets, long seed, Consumer<PastFault> told) {
+        return begin(targets, seed, System::nanoTime, told);
     }
 
-    private void repeat(String name, Round round) {
+    public void begin() {
+        repeat("turbulent-disks", this::changeOneDisk, this::steadyAllDisks);
+        repeat("turbulent-network", () -> play(Spell.draw(spells)), () -> {});
+    }
+
+    private void repeat(String name, Round round, Round pause) {
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             do {
-                round.play();
+                if (progress.hasStalled()) {
+                    pause.play();
+                    lasts(PAUSE_MILLIS);
+                } else {
+                    round.play();
+                }
             } while (over.getCount() > 0);
             return true;
         });
@@ -143,12 +192,15 @@ public final class Turbulence implements AutoCloseable {
         // A new member has no machine until just before its first start.
         Machine machine = targets.machines().get(member);
         if (machine != null) {
-            machine.stutter(
-                    stutter.percent(),
-                    Duration.ofMillis(stutter.leastMillis()),
-                    Duration.ofMillis(stutter.mostMillis()));
+            stutter.applyTo(machine);
         }
         lasts(disks.nextInt(1_000, 4_000) / members.size());
+    }
+
+    private void steadyAllDisks() throws IOException {
+        for (Machine machine : targets.machines().values()) {
+            NEARLY_STEADY.applyTo(machine);
+        }
     }
 
     private void play(Spell spell) throws InterruptedException {

@@ -8,6 +8,7 @@ import io.raftkms.chaos.faults.Network.Conditions;
 import io.raftkms.chaos.faults.Network.Route;
 import io.raftkms.chaos.faults.Schedule.Storm.PastFault;
 import io.raftkms.chaos.faults.Turbulence.Cut;
+import io.raftkms.chaos.faults.Turbulence.Progress;
 import io.raftkms.chaos.faults.Turbulence.Spell;
 import java.io.IOException;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,22 @@ class TurbulenceTest {
     }
 
     @Test
+    void signingHasStalledFromAWhileAfterASignatureUntilTheNextSignature() {
+        AtomicLong signatures = new AtomicLong();
+        AtomicLong nanos = new AtomicLong();
+        Progress progress = new Progress(signatures::get, nanos::get);
+        assertThat(progress.hasStalled()).isFalse();
+
+        nanos.addAndGet(Progress.STALL.toNanos());
+        assertThat(progress.hasStalled()).isFalse();
+        nanos.incrementAndGet();
+        assertThat(progress.hasStalled()).isTrue();
+
+        signatures.incrementAndGet();
+        assertThat(progress.hasStalled()).isFalse();
+    }
+
+    @Test
     void leavesNoCutAndNoStutterBehind() throws IOException {
         List<PastFault> cuts = new CopyOnWriteArrayList<>();
         for (int seed = 0; seed < 50; seed++) {
@@ -49,7 +67,8 @@ class TurbulenceTest {
                     new FakeMachine("c", disks));
             Network network = new Network(Map::of, new Random(1));
 
-            Turbulence.begin(new Targets(cluster, network, List.of(), new Random(1), machines), seed, cuts::add)
+            Turbulence.begin(
+                            new Targets(cluster, network, List.of(), new Random(1), machines), seed, () -> 0, cuts::add)
                     .close();
 
             assertThat(disks).hasSizeGreaterThan(3);

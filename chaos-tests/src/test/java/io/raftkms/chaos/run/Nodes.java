@@ -101,6 +101,11 @@ public final class Nodes implements AutoCloseable {
         return honest().map(Driver::tally).reduce(new Tally(0, 0, 0), Tally::and);
     }
 
+    /** The number of signatures that the honest nodes have received. */
+    public long signed() {
+        return tally().signed();
+    }
+
     private Stream<Driver> honest() {
         return drivers.stream().filter(HonestDriver.class::isInstance);
     }

@@ -111,6 +111,7 @@ public record StormRun(Program program, Plan plan, StormKind kind, Path director
             try (LogActivity activity = new LogActivity(run.members())) {
                 Program build = kind.smallLogs() ? SmallLogs.build(program, directory.resolve("build")) : program;
                 run.members().members().forEach(member -> member.become(build));
+                run.members().bePatient(Run.STUCK);
                 run.begin(SIGNATURES_BEFORE);
                 MemberChanges changes = new MemberChanges(run, program, build, places, plan.seed(), out);
                 Verdict verdict = underFire(run, changes);
@@ -139,7 +140,7 @@ public record StormRun(Program program, Plan plan, StormKind kind, Path director
             if (kind.changes()) {
                 changes.begin();
             }
-            try (Turbulence turbulence = new Turbulence(run.targets(), plan.seed(), cut -> {})) {
+            try (Turbulence turbulence = new Turbulence(run.targets(), plan.seed(), run.nodes()::signed, cut -> {})) {
                 if (kind.turbulence()) {
                     turbulence.begin();
                 }
