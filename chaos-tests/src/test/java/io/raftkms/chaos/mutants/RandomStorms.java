@@ -88,9 +88,12 @@ final class RandomStorms extends Trial {
         List<String> notes = new ArrayList<>();
         List<Finding> findings = new ArrayList<>();
         int signatures = 0;
-        while (findings.isEmpty() && since(begin).compareTo(LIMIT.time()) < 0) {
+        Duration took = Duration.ZERO;
+        while (findings.isEmpty() && took.compareTo(LIMIT.time()) < 0) {
             StormRun storm = newStorm(mutant);
-            Durability found = untilBreach(storm, begin);
+            Judged judged = untilBreach(storm, begin);
+            Durability found = judged.found();
+            took = judged.after();
             signatures += (int) found.signaturesChecked();
             notes.add("seed " + storm.plan().seed() + ": " + found.text());
             for (Durability.Breach breach : found.breaches()) {
@@ -98,14 +101,17 @@ final class RandomStorms extends Trial {
             }
             Workplace.remove(storm.directory());
         }
-        return new Ending(findings, notes, signatures, 0, since(begin));
+        return new Ending(findings, notes, signatures, 0, took);
     }
+
+    /** @param after the time from the beginning of the first storm until the judge had this result */
+    private record Judged(Durability found, Duration after) {}
 
     /**
      * Judges the storm while it runs, and stops it at the first breach. Otherwise a mutant that refuses to start would
      * hold the storm up until it counts as stuck.
      */
-    private static Durability untilBreach(StormRun storm, long begin) throws Exception {
+    private static Judged untilBreach(StormRun storm, long begin) throws Exception {
         // An existing directory receives only the report.
         Path bundle = Files.createDirectory(storm.directory().resolve("bundle"));
         FutureTask<Verdict> running = new FutureTask<>(() -> storm.run(bundle));
@@ -113,6 +119,7 @@ final class RandomStorms extends Trial {
         thread.start();
         Optional<DurabilityCheck> check = Optional.empty();
         boolean stopped = false;
+        Duration after = since(begin);
         try {
             while (thread.isAlive() && !stopped) {
                 thread.join(JUDGED_EVERY_MILLIS);
@@ -121,7 +128,8 @@ final class RandomStorms extends Trial {
                 }
                 boolean breached =
                         check.isPresent() && !check.get().judge().breaches().isEmpty();
-                stopped = breached || since(begin).compareTo(LIMIT.time()) > 0;
+                after = since(begin);
+                stopped = breached || after.compareTo(LIMIT.time()) > 0;
             }
         } finally {
             thread.interrupt();
@@ -130,7 +138,7 @@ final class RandomStorms extends Trial {
         if (!stopped) {
             running.get();
         }
-        return check.orElseThrow().judge(observations(storm));
+        return new Judged(check.orElseThrow().judge(observations(storm)), after);
     }
 
     private static List<Observation> observations(StormRun storm) throws IOException, MalformedException {
