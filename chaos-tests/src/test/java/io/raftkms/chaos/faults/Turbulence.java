@@ -156,11 +156,6 @@ public final class Turbulence implements AutoCloseable {
         return turbulence;
     }
 
-    /** Never pauses. */
-    public static Turbulence begin(Targets targets, long seed, Consumer<PastFault> told) {
-        return begin(targets, seed, System::nanoTime, told);
-    }
-
     public void begin() {
         repeat("turbulent-disks", this::changeOneDisk, this::steadyAllDisks);
         repeat("turbulent-network", () -> play(Spell.draw(spells)), () -> {});

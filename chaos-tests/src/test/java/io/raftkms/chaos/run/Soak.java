@@ -283,14 +283,16 @@ public final class Soak {
         };
         switch (kind) {
             case STORM -> {
-                try (Turbulence turbulence = Turbulence.begin(run.targets(), seed, chronicle.outages::note)) {
+                try (Turbulence turbulence =
+                        Turbulence.begin(run.targets(), seed, run.nodes()::signed, chronicle.outages::note)) {
                     storm.run(schedule, Pace.fromNow());
                 }
                 chronicle.recovered("a storm", run.calmDown());
                 killAll.run();
             }
             case CUT_SHORT -> {
-                try (Turbulence turbulence = Turbulence.begin(run.targets(), seed, chronicle.outages::note)) {
+                try (Turbulence turbulence =
+                        Turbulence.begin(run.targets(), seed, run.nodes()::signed, chronicle.outages::note)) {
                     storm.run(schedule, Pace.fromNow(), killAll);
                 }
             }
