@@ -43,8 +43,6 @@ public final class ProcessCluster implements Cluster {
     private static final int TLS_EXIT = 13;
     private static final int LAST_LINES = 10;
 
-    private static final Duration LOOK = Duration.ofSeconds(5);
-
     private final String chainId;
     private final Program program;
     private final Path directory;
@@ -293,22 +291,24 @@ public final class ProcessCluster implements Cluster {
 
     /** Waits until every member reports that it is ready and reaches every other one, and all name the same leader. */
     public void awaitReady(Duration limit) {
-        awaiting("all members ready", limit).until(() -> {
-            // The cheap check comes first: a member asks all others before it reports a status, and ten times a second
-            // that slows their start.
-            if (first(member -> !member.pages().saysReady()) != null) {
+        awaiting("all members ready", limit).until(this::areAllReady);
+    }
+
+    private boolean areAllReady() throws InterruptedException {
+        // The cheap check comes first: a member asks all others before it reports a status, and ten times a second
+        // that slows their start.
+        if (first(member -> !member.pages().saysReady()) != null) {
+            return false;
+        }
+        Set<Optional<String>> leaders = new HashSet<>();
+        for (Member member : members) {
+            ClusterStatus status = member.status();
+            if (!status.ready() || status.reachable().size() != members.size()) {
                 return false;
             }
-            Set<Optional<String>> leaders = new HashSet<>();
-            for (Member member : members) {
-                ClusterStatus status = member.status();
-                if (!status.ready() || status.reachable().size() != members.size()) {
-                    return false;
-                }
-                leaders.add(status.leader());
-            }
-            return leaders.size() == 1;
-        });
+            leaders.add(status.leader());
+        }
+        return leaders.size() == 1;
     }
 
     /** Waits for a member that reports a link to a validator node. */
@@ -485,19 +485,10 @@ public final class ProcessCluster implements Cluster {
     /** Waits for all members; see {@link #requireRunning}. */
     @Override
     public void awaitRecovery(Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
-        while (true) {
+        awaiting("all members ready", limit).until(() -> {
             members.forEach(this::requireRunning);
-            try {
-                awaitReady(LOOK);
-                return;
-            } catch (ConditionTimeoutException notYet) {
-                if (System.nanoTime() > end) {
-                    throw new ConditionTimeoutException(
-                            "not all members were ready within " + limit.toSeconds() + " s");
-                }
-            }
-        }
+            return areAllReady();
+        });
     }
 
     @Override
