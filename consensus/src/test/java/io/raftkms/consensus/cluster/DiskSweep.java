@@ -1,6 +1,7 @@
 package io.raftkms.consensus.cluster;
 
 import static io.raftkms.consensus.cluster.SweptCluster.PARTNER;
+import static io.raftkms.consensus.cluster.SweptCluster.THIRD;
 import static io.raftkms.consensus.cluster.SweptCluster.VICTIM;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,6 +43,8 @@ import org.jspecify.annotations.NullMarked;
  * and power losses, and all members start in one warm JVM. Every image goes through the start checks and their
  * repairs. Raft then restarts once for each layout of the repaired files, or always with {@code RAFTKMS_ALL=yes}. All
  * this uses {@link PortlessMember}. Finally, complete members restart once from each layout.
+ *
+ * <p>Each fsync is also stalled, in one {@link StallTrial} for each kind of election.
  */
 @NullMarked
 final class DiskSweep {
@@ -50,6 +54,9 @@ final class DiskSweep {
     private static final Duration DELAY = Duration.ofSeconds(1);
     /** The trials mostly wait for timeouts. */
     private static final int SIDE_BY_SIDE = 8;
+
+    /** A stall needs three complete members, whose elections must not starve. */
+    private static final int STALLS_SIDE_BY_SIDE = 4;
 
     /** How many more commits may be needed to reach a call. */
     private static final int SPARE_COMMITS = 20;
@@ -164,9 +171,48 @@ final class DiskSweep {
                 trials.put(Fault.FULL_DISK + " " + point, () -> recover(inject(Fault.FULL_DISK, point)));
             }
         }
+        Map<String, Trial> stalls = stalls();
         trials.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
-        assertThat(trials).as("trials that match %s", selected).isNotEmpty();
-        ExecutorService threads = Executors.newFixedThreadPool(SIDE_BY_SIDE);
+        stalls.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
+        assertThat(trials.size() + stalls.size())
+                .as("trials that match %s", selected)
+                .isPositive();
+        attemptAll(trials, SIDE_BY_SIDE);
+        attemptAll(stalls, STALLS_SIDE_BY_SIDE);
+        if (!stalls.isEmpty()) {
+            assertThat(counts).as("outcomes of the stalls").containsKey(StallTrial.STALLED);
+        }
+    }
+
+    private Map<String, Trial> stalls() {
+        List<Point> stalled = new ArrayList<>(points);
+        stalled.removeIf(point -> !event.stalls(point.call(), point.number()));
+        if (event == SweptEvent.VOTE) {
+            TIMED_CALLS.stream()
+                    .filter(call -> call.startsWith("fsync "))
+                    .forEach(call -> stalled.add(new Point(call, 1)));
+        }
+        Map<String, Trial> trials = new LinkedHashMap<>();
+        for (Point point : stalled) {
+            for (StallTrial.Election election : StallTrial.Election.values()) {
+                trials.put("STALL " + point + " " + election, () -> stall(point, election));
+            }
+        }
+        return trials;
+    }
+
+    private void stall(Point point, StallTrial.Election election) throws IOException, MemberFaultException {
+        try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER, THIRD)) {
+            Points counter = new Points(run, TIMED_CALLS);
+            Predicate<DiskSteps.Call> isPoint = call -> counter.next(call).equals(Optional.of(point));
+            if (!StallTrial.run(cluster, run, event.candidate, isPoint, election, this::count)) {
+                count("not reached: STALL " + point);
+            }
+        }
+    }
+
+    private void attemptAll(Map<String, Trial> trials, int sideBySide) {
+        ExecutorService threads = Executors.newFixedThreadPool(sideBySide);
         trials.entrySet().stream()
                 .map(trial -> CompletableFuture.runAsync(() -> attempt(trial.getKey(), trial.getValue()), threads))
                 .toList()

@@ -29,6 +29,7 @@ class DiskSweepTest {
             "VOTE=FULL_DISK (write current/raft-meta.tmp|write watermark) #1$",
             "SNAPSHOT=CRASH torn write",
             "REPAIR=CRASH",
+            "TRUNCATION=STALL fsync current/(.new-log-truncation #1|log_inprogress_N #1 RIVAL_STANDS)",
             "INSTALLATION=FAILURE (rename sm-discarded|unlink current/log_N-N) #1$");
 
     @Test

@@ -55,6 +55,13 @@ final class PosixDisk implements AutoCloseable {
         }
     }
 
+    /** The image that has only what was fsynced. */
+    DiskImage fsynced() throws IOException {
+        DiskImage image = new DiskImage(new TreeMap<>());
+        add(image, "", inode(root), Map.of(), content, change -> false);
+        return image;
+    }
+
     /** The images with no change, with all changes, with each change alone, and with all changes but one. */
     List<DiskImage> afterPowerLoss() throws IOException {
         return images(content);

@@ -36,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,10 @@ final class SweptCluster {
     }
 
     private MemberSettings settings(String name, Path home) {
+        return settings(name, home, members);
+    }
+
+    private MemberSettings settings(String name, Path home, List<MemberSettings.Member> addresses) {
         MemberId id = members.stream()
                 .map(MemberSettings.Member::id)
                 .filter(one -> one.name().equals(name))
@@ -129,7 +134,7 @@ final class SweptCluster {
                 RaftCluster.CLUSTER_ID,
                 id,
                 "127.0.0.1",
-                members,
+                addresses,
                 home,
                 certificates.get(id),
                 MemberSettings.Timeouts.REGION,
@@ -214,6 +219,25 @@ final class SweptCluster {
 
         /** Starts complete members. Only one run at a time can have the ports. */
         void startComplete() throws MemberFaultException {
+            for (String name : names) {
+                startComplete(name, members, AppliedObserver.NONE);
+            }
+        }
+
+        /** Starts complete members at new addresses, beside other runs. Only the candidate stands for election. */
+        void startOnOwnPorts(String candidate, Function<String, AppliedObserver> observers)
+                throws MemberFaultException {
+            List<MemberSettings.Member> moved = members.stream()
+                    .map(one -> new MemberSettings.Member(one.id(), one.host(), FreePorts.take(), FreePorts.take()))
+                    .toList();
+            for (String name : names) {
+                startComplete(name, moved, observers.apply(name));
+                member(name).stand(name.equals(candidate));
+            }
+        }
+
+        private void startComplete(String name, List<MemberSettings.Member> addresses, AppliedObserver observer)
+                throws MemberFaultException {
             RatisClusterMember.Options options = new RatisClusterMember.Options(
                     Clock.systemUTC(),
                     System::nanoTime,
@@ -221,13 +245,11 @@ final class SweptCluster {
                     PATIENCE,
                     Duration.ofSeconds(2),
                     tuning,
-                    AppliedObserver.NONE);
-            for (String name : names) {
-                running.put(
-                        name,
-                        new SweptMember.Complete(RatisClusterMember.start(
-                                settings(name, home(name)), new EchoHandler(), failStop(name), options)));
-            }
+                    observer);
+            running.put(
+                    name,
+                    new SweptMember.Complete(RatisClusterMember.start(
+                            settings(name, home(name), addresses), new EchoHandler(), failStop(name), options)));
         }
 
         private FailStop failStop(String name) {
@@ -280,13 +302,11 @@ final class SweptCluster {
         /** Commits a command, and waits until all members have the same ledger. */
         void commit(Command command) {
             await("a commit", () -> running.values().stream().anyMatch(member -> commits(member, command)));
-            await(
-                    "equal ledgers",
-                    () -> running.values().stream()
-                                    .map(SweptMember::ledger)
-                                    .distinct()
-                                    .count()
-                            == 1);
+            await("equal ledgers", this::hasEqualLedgers);
+        }
+
+        boolean hasEqualLedgers() {
+            return running.values().stream().map(SweptMember::ledger).distinct().count() == 1;
         }
 
         private boolean commits(SweptMember member, Command command) {

@@ -41,7 +41,9 @@ enum SweptEvent {
     /** A call that proves that the event has happened. */
     final String typicalCall;
 
-    private final String candidate;
+    /** The first leader. */
+    final String candidate;
+
     private final boolean snapshots;
 
     SweptEvent(String candidate, boolean snapshots, String firstCall, String typicalCall) {
@@ -75,6 +77,12 @@ enum SweptEvent {
                     case INSTALLATION_OVER_CONFLICT ->
                         call.contains("current/log") && !appends || call.startsWith("rename sm");
                 };
+    }
+
+    /** Whether this event stalls a call. It also stalls the first fsyncs of new entries, which follow its other calls. */
+    boolean stalls(String call, int number) {
+        boolean appends = call.equals("fsync current/log_inprogress_N") && number <= 2 && this != REPAIR;
+        return appends || (call.startsWith("fsync ") && covers(call, number));
     }
 
     /** A segment has about five entries. */

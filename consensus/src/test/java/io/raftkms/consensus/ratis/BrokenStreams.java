@@ -13,7 +13,9 @@ public final class BrokenStreams {
         try {
             Field streams = FollowerAppender.class.getDeclaredField("streams");
             streams.setAccessible(true);
-            appender.ended((AppendStreams) streams.get(appender), Status.UNAVAILABLE);
+            if (streams.get(appender) instanceof AppendStreams open) {
+                appender.ended(open, Status.UNAVAILABLE);
+            }
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
