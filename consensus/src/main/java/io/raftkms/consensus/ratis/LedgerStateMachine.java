@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,6 +42,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -94,6 +96,15 @@ public final class LedgerStateMachine extends BaseStateMachine {
     private volatile long published = RaftLog.INVALID_LOG_INDEX;
 
     private volatile CompletableFuture<Void> installationCheck = CompletableFuture.completedFuture(null);
+
+    /** Present from the publication of a received snapshot until the ledger is loaded from it. */
+    private volatile Optional<Installing> installing = Optional.empty();
+
+    /** The thread that takes snapshots, and purges the log after them. */
+    private volatile Thread purging;
+
+    /** @param replaced the newest snapshot before the received one */
+    private record Installing(Optional<SnapshotInfo> replaced) {}
 
     private volatile FailStop voteFailStop;
 
@@ -200,6 +211,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /** Called after a newer snapshot was put in place, while the state machine was paused. */
     @Override
     public synchronized void reinitialize() throws IOException {
+        installing = Optional.empty();
         getLifeCycle().startAndTransition(this::load, IOException.class);
         snapshots.resume();
         leadershipMoved.run();
@@ -208,7 +220,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /**
      * Waits until the log is written and applied. An installation discards the log writer's queue and resets its indexes
      * without a lock, and writes the membership through the same temporary file as the applying thread. No entries
-     * arrive meanwhile. {@link DivisionWatch} ends the process if the log stays unwritten.
+     * arrive meanwhile. {@link DivisionWatch} ends the process if entries stay unwritten.
      *
      * <p>If the log has the snapshot's last entry, the snapshot only proves that this entry is committed. Ratis then
      * skips the installation, after which its log writer would continue in the middle of the log.
@@ -241,6 +253,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public synchronized void pause() {
         snapshots.pause();
+        installing = Optional.of(new Installing(Optional.ofNullable(storage.getLatestSnapshot())));
         publishReceived();
         installationCheck = CompletableFuture.runAsync(this::requireInstalled, snapshotWriting);
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -452,7 +465,22 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() {
+        purging = Thread.currentThread();
         return snapshots.take(state, getLastAppliedTermIndex());
+    }
+
+    /**
+     * Hides a received snapshot from a purge that is still under way. A purge raises the commit index to the newest
+     * snapshot, and Ratis would then apply entries of the old log that were never committed.
+     */
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        // Read first, because an installation can begin between the two reads.
+        SnapshotInfo newest = storage.getLatestSnapshot();
+        Optional<Installing> now = installing;
+        return now.isPresent() && Thread.currentThread().equals(purging)
+                ? now.get().replaced().orElse(null)
+                : newest;
     }
 
     @Override

@@ -103,6 +103,11 @@
  *       <td>{@code SegmentedRaftLog.onSnapshotInstalled} discards the queued tasks, and keeps entries that contradict
  *       the snapshot. It also keeps later entries, but continues to write at the snapshot's end<td>it waits for the
  *       tasks, drops a log that contradicts the snapshot, and only commits a log that contains it
+ *   <tr><td>{@code LedgerStateMachine.getLatestSnapshot}<td>{@code SegmentedRaftLog.purgeImpl} raises the commit index
+ *       to the newest snapshot, also to one that is still being installed<td>a purge leaves the commit index alone
+ *   <tr><td>{@code GroupFile.followLog} (consensus.storage)<td>a snapshot carries the leader's newest membership,
+ *       committed or not, and the follower saves it. {@code ConfigurationManager.addConfiguration} fails the start if
+ *       the log has a different membership at that index<td>a snapshot carries the membership of its last entry
  *   <tr><td>{@code SnapshotInstallation} (consensus.storage)<td>{@code SnapshotInstallationHandler} saves the
  *       configuration after the snapshot. If the log ends before the snapshot, {@code SegmentedRaftLog.loadLogSegments}
  *       keeps the open segment, and every append fails<td>it saves the configuration first, and drops that segment

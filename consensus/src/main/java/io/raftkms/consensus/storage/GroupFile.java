@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -95,6 +96,22 @@ public final class GroupFile {
         long saved = indexIn(file);
         if (saved < group.getIndex() && saved <= snapshotIndex) {
             require(group);
+        }
+    }
+
+    /**
+     * Replaces the file if the log has a different membership at the same index, because Ratis would not start. A
+     * snapshot brings the leader's newest membership, which the next leader may replace before it is committed.
+     *
+     * @param logged the configuration entries of the log, by index
+     */
+    void followLog(Map<Long, LogEntryProto> logged) throws IOException {
+        LogEntryProto own = logged.get(indexIn(file));
+        if (own != null
+                && !own.getConfigurationEntry()
+                        .equals(LogEntryProto.parseFrom(Files.readAllBytes(file))
+                                .getConfigurationEntry())) {
+            replace(own);
         }
     }
 

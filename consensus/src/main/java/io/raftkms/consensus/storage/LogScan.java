@@ -45,6 +45,7 @@ import org.apache.ratis.util.SizeInBytes;
  * @param snapshot the last entry of the newest snapshot; empty if there is none
  * @param voteTerm the term in the Raft vote file; 0 before the first vote
  * @param terms the terms of the requested entries that are in the log, by index
+ * @param memberships the configuration entries of the log, by index
  * @param torn what follows the last entry, and must be dropped before Raft runs
  */
 public record LogScan(
@@ -52,6 +53,7 @@ public record LogScan(
         Optional<LogPosition> snapshot,
         long voteTerm,
         Map<Long, Long> terms,
+        Map<Long, LogEntryProto> memberships,
         Optional<TornTail> torn) {
 
     public boolean isEmpty() {
@@ -89,8 +91,17 @@ public record LogScan(
             wanted.forEach(position -> indexes.add(position.index()));
             snapshotLast.ifPresent(position -> indexes.add(position.index()));
             Map<Long, Long> terms = new HashMap<>();
-            End end = scanSegments(files, maxRecordBytes, snapshotLast, indexes, terms);
-            LogScan scan = new LogScan(end.last(), snapshotLast, voteTerm(files), Map.copyOf(terms), end.torn());
+            Map<Long, LogEntryProto> memberships = new HashMap<>();
+            End end = scanSegments(files, maxRecordBytes, snapshotLast, entry -> {
+                if (indexes.contains(entry.getIndex())) {
+                    terms.put(entry.getIndex(), entry.getTerm());
+                }
+                if (entry.hasConfigurationEntry()) {
+                    memberships.put(entry.getIndex(), entry);
+                }
+            });
+            LogScan scan = new LogScan(
+                    end.last(), snapshotLast, voteTerm(files), Map.copyOf(terms), Map.copyOf(memberships), end.torn());
             scan.requireTornNotApplied(files);
             scan.requireSnapshotFits(files);
             scan.requireVoteNotOlder(files);
@@ -135,11 +146,7 @@ public record LogScan(
     record End(Optional<LogPosition> last, Optional<TornTail> torn) {}
 
     private static End scanSegments(
-            RaftFiles files,
-            int maxRecordBytes,
-            Optional<LogPosition> snapshot,
-            Set<Long> indexes,
-            Map<Long, Long> terms)
+            RaftFiles files, int maxRecordBytes, Optional<LogPosition> snapshot, Consumer<LogEntryProto> entries)
             throws IOException, MemberFaultException {
         long snapshotIndex = snapshot.map(LogPosition::index).orElse(-1L);
         Optional<LogPosition> last = Optional.empty();
@@ -154,11 +161,7 @@ public record LogScan(
             if (!continues && !bridged) {
                 throw gap(segment, due, previous);
             }
-            End end = SegmentScan.scanAllowingTornTail(segment, segments, maxRecordBytes, entry -> {
-                if (indexes.contains(entry.getIndex())) {
-                    terms.put(entry.getIndex(), entry.getTerm());
-                }
-            });
+            End end = SegmentScan.scanAllowingTornTail(segment, segments, maxRecordBytes, entries);
             if (end.last().isPresent()) {
                 last = end.last();
             }

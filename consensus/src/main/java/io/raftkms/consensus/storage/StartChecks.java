@@ -83,12 +83,13 @@ public record StartChecks(
                 scan = scan(files, run, watermark);
             }
             write(files.configurationFile(), installation::restoreMembership);
+            LogScan checked = scan;
+            write(files.configurationFile(), () -> new GroupFile(files).followLog(checked.memberships()));
             // A member that joins a running cluster does not start as a voter, so it never counts Raft votes using the
             // wrong membership.
             if (!identity.joins()) {
                 GroupFile.requireExists(files);
             }
-            LogScan checked = scan;
             write(files.current(), () -> LogDirectory.finishPurge(files, checked));
             write(files.groupDirectory(), installation::cleanUp);
             write(files.voteFile(), files::keepVote);

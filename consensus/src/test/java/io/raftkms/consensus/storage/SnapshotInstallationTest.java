@@ -86,7 +86,12 @@ class SnapshotInstallationTest {
 
     private void start(LogPosition snapshot, Optional<Long> logEnd) throws IOException {
         installation.finish(new LogScan(
-                logEnd.map(index -> new LogPosition(1, index)), Optional.of(snapshot), 2, Map.of(), Optional.empty()));
+                logEnd.map(index -> new LogPosition(1, index)),
+                Optional.of(snapshot),
+                2,
+                Map.of(),
+                Map.of(),
+                Optional.empty()));
     }
 
     private void assertUnchanged() {
