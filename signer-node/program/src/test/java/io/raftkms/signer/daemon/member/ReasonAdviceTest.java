@@ -73,6 +73,7 @@ class ReasonAdviceTest {
                     MALFORMED,
                     INVALID_REQUEST,
                     RAW_BYTES_TOO_EARLY,
+                    ABOVE_OLD_MARK,
                     KEY_CANNOT_SIGN,
                     LEADER_TOO_OLD,
                     RELAY_REVOKED,

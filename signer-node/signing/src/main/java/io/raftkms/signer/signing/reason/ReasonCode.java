@@ -107,6 +107,11 @@ public enum ReasonCode {
                     "nothing to do if the node has missed blocks; its next vote will advance the mark, and raftkms will"
                             + " then sign raw bytes again; if the node has missed no blocks, check whether the node is"
                             + " compromised")),
+    ABOVE_OLD_MARK(
+            "one of several nodes asks for a height from before the mark was lowered",
+            "the mark was lowered, and no other node has reached height %s",
+            s -> Advice.of("if the chain was reset or rolled back, stop this node, and reset it too; if the chain is at"
+                    + " this height, start another node, or wait up to ten minutes and restart this node")),
     UPGRADE_NOT_FINAL(
             "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
