@@ -2,6 +2,7 @@ package io.raftkms.consensus.hello;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.hello.HelloMessages.HelloCall;
 import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.hello.HelloMessages.HelloFormatException;
@@ -38,6 +39,7 @@ public final class HelloExchange implements AutoCloseable {
     private static final long WAITING_PERIOD_MILLIS = 100;
     private static final long TOLD_EVERY_MILLIS = 3000;
 
+    private final RepeatedFailures defects = new RepeatedFailures();
     private final Supplier<HelloFacts> self;
     private final PeersStore peers;
     private final PeerEvidence evidence;
@@ -162,9 +164,12 @@ public final class HelloExchange implements AutoCloseable {
                 .whenComplete((bytes, failure) -> {
                     try {
                         handleAnswer(other, asked, left, bytes, failure);
+                        defects.end(other);
                     } catch (RuntimeException e) {
                         // Keep greeting after any failure. If the disk failed, the process exits anyway.
-                        LOG.error("cannot process the hello reply from {}", other, e);
+                        if (defects.isNew(other, e.toString())) {
+                            LOG.error("cannot process the hello reply from {}", other, e);
+                        }
                     } finally {
                         scheduleNext(other);
                     }

@@ -2,6 +2,7 @@ package io.raftkms.consensus.peer;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.CallerInterceptor;
 import io.raftkms.consensus.ratis.PeerMethods;
@@ -160,6 +161,7 @@ public final class PeerPort implements AutoCloseable {
     /** Runs on the thread that reads from the network, and passes the call to the executor. */
     private static <T> ServerCalls.UnaryMethod<byte[], byte[]> answering(
             Context.Key<T> callerKey, Call<? super T> call, Executor executor) {
+        RepeatedFailures failures = new RepeatedFailures();
         return (request, reply) -> {
             Deadline deadline = Context.current().getDeadline();
             if (deadline == null) {
@@ -175,22 +177,26 @@ public final class PeerPort implements AutoCloseable {
                 CompletableFuture<Void> unused = begun.thenAcceptAsync(answer -> answer.cancel(false), executor);
             });
             CompletableFuture<byte[]> unused = begun.thenCompose(answer -> answer)
-                    .whenComplete((bytes, failure) -> finish(observer, bytes, failure));
+                    .whenComplete((bytes, failure) -> finish(observer, bytes, failure, failures));
             begun.completeAsync(
                     () -> call.answer(caller, request, Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS))),
                     Context.current().fixedContextExecutor(executor));
         };
     }
 
-    private static void finish(ServerCallStreamObserver<byte[]> reply, byte[] bytes, Throwable failure) {
+    private static void finish(
+            ServerCallStreamObserver<byte[]> reply, byte[] bytes, Throwable failure, RepeatedFailures failures) {
         if (reply.isCancelled()) {
             return;
         }
         if (failure != null) {
-            LOG.warn("a call from another member failed", failure);
+            if (failures.isNew(PeerPort.class, failure.toString())) {
+                LOG.warn("a call from another member failed", failure);
+            }
             reply.onError(Status.INTERNAL.withDescription("failed").asRuntimeException());
             return;
         }
+        failures.end(PeerPort.class);
         reply.onNext(bytes);
         reply.onCompleted();
     }

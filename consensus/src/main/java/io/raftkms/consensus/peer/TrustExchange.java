@@ -2,6 +2,7 @@ package io.raftkms.consensus.peer;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Ticks;
 import io.raftkms.consensus.storage.TrustFile;
 import io.raftkms.consensus.tls.MemberTrust;
@@ -30,6 +31,7 @@ public final class TrustExchange implements AutoCloseable {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(TrustExchange.class);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final MemberTrust trust;
     private final Function<Duration, List<CompletableFuture<MemberReply>>> askAll;
     private final Predicate<MemberId> isVoter;
@@ -68,10 +70,13 @@ public final class TrustExchange implements AutoCloseable {
                 }
             }
             update(reports);
+            failures.end(this);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.warn("cannot learn of removed members and renewed certificates; trying again", e);
+            if (failures.isNew(this, e.toString())) {
+                LOG.warn("cannot learn of removed members and renewed certificates; trying again", e);
+            }
         }
     }
 

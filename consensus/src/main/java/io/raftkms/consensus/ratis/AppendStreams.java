@@ -175,7 +175,7 @@ final class AppendStreams {
                 throw new IOException("no answer within " + patience);
             }
             if (answer.reply() == null) {
-                throw new IOException("the follower ended the call: " + answer.end());
+                throw new IOException(CallFailure.of(answer.end()));
             }
             return answer.reply();
         }

@@ -1,6 +1,7 @@
 package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.FailoverBudget;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.ratis.AppendStreams.SnapshotCall;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import java.io.IOException;
@@ -57,6 +58,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
      */
     private static final TimeDuration QUICK = TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final PeerChannels channels;
     private final BooleanSupplier muted;
     private final TimeDuration snapshotLimit;
@@ -91,6 +93,12 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private Awaited awaited;
 
     private record Awaited(AppendStreams streams, long callId) {}
+
+    /** The steps whose failures are logged once. */
+    private enum Step {
+        SNAPSHOT,
+        REPLY
+    }
 
     private volatile boolean away;
 
@@ -404,7 +412,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     private void install(SnapshotInfo snapshot) throws InterruptedException {
         long last = snapshot.getTermIndex().getIndex();
-        LOG.info("sending the snapshot up to log entry {} to {}", last, getFollowerId());
+        if (!failures.isFailing(Step.SNAPSHOT)) {
+            LOG.info("sending the snapshot up to log entry {} to {}", last, getFollowerId());
+        }
         try (SnapshotCall call =
                 new SnapshotCall(channels.to(getFollower().getPeer()).get(0))) {
             if (!sendAll(call, snapshot)) {
@@ -412,8 +422,18 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
         } catch (IOException e) {
             getFollower().getErrorState().updateErrorCount(true);
-            LOG.warn("{} did not install the snapshot up to log entry {}: {}", getFollowerId(), last, e.getMessage());
+            String reason = String.valueOf(e.getMessage());
+            if (failures.isNew(Step.SNAPSHOT, reason)) {
+                LOG.warn(
+                        "{} did not install the snapshot up to log entry {}; trying again: {}",
+                        getFollowerId(),
+                        last,
+                        reason);
+            }
             return;
+        }
+        if (failures.end(Step.SNAPSHOT)) {
+            LOG.info("{} has installed the snapshot up to log entry {}", getFollowerId(), last);
         }
         getFollower().setAttemptedToInstallSnapshot();
         synchronized (this) {
@@ -452,7 +472,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         try {
             process(reply);
         } catch (RuntimeException e) {
-            LOG.error("cannot process a reply from {}", getFollowerId(), e);
+            if (failures.isNew(Step.REPLY, e.toString())) {
+                LOG.error("cannot process a reply from {}", getFollowerId(), e);
+            }
         }
     }
 
@@ -535,10 +557,6 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private void succeeded(AppendEntriesReplyProto reply) {
         FollowerInfo follower = getFollower();
         follower.getErrorState().updateErrorCount(false);
-        if (away) {
-            away = false;
-            LOG.info("replication to {} works again", getFollowerId());
-        }
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         boolean more;
         synchronized (this) {
@@ -548,6 +566,11 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
             stopAwaiting(reply);
             resendIfUnacknowledged();
+        }
+        // A follower that refuses every entry may still answer heartbeats.
+        if (away && (more || followerHas(getRaftLog().getNextIndex() - 1))) {
+            away = false;
+            LOG.info("replication to {} works again", getFollowerId());
         }
         if (more) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
