@@ -42,10 +42,12 @@ public final class GroupFile {
     private static final int MEMBERSHIP_TAG =
             LogEntryProto.CONFIGURATIONENTRY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
+    private final RaftFiles files;
     private final Path file;
     private final Path forced;
 
     GroupFile(RaftFiles files) {
+        this.files = files;
         file = files.configurationFile();
         forced = files.forcedConfigurationFile();
     }
@@ -62,10 +64,11 @@ public final class GroupFile {
     /**
      * Makes sure that this membership or a later one is durable in the file when this method returns. Ratis only logs a
      * failed write, and never fsyncs the directory. If the file has an older membership, this method replaces it:
-     * either Ratis's write failed, or an entry applied at the same time replaced the newer file.
+     * either Ratis's write failed, or an entry applied at the same time replaced the newer file. A failed write
+     * can also leave an uncommitted membership with the same index, which this method replaces too.
      */
     public void require(LogEntryProto group) throws IOException {
-        if (indexIn(file) >= group.getIndex()) {
+        if (indexIn(file) >= group.getIndex() && !contradicts(group)) {
             DurableFiles.force(file);
         } else {
             DurableFiles.replace(file, group.toByteArray());
@@ -103,16 +106,26 @@ public final class GroupFile {
      * Replaces the file if the log has a different membership at the same index, because Ratis would not start. A
      * snapshot brings the leader's newest membership, which the next leader may replace before it is committed.
      *
+     * <p>The file stays if the newest snapshot contains that index. An interrupted purge can leave entries there that
+     * were never committed.
+     *
      * @param logged the configuration entries of the log, by index
      */
     void followLog(Map<Long, LogEntryProto> logged) throws IOException {
+        long snapshotIndex =
+                files.newestSnapshot().map(newest -> newest.last().index()).orElse(-1L);
         LogEntryProto own = logged.get(indexIn(file));
-        if (own != null
-                && !own.getConfigurationEntry()
-                        .equals(LogEntryProto.parseFrom(Files.readAllBytes(file))
-                                .getConfigurationEntry())) {
+        if (own != null && own.getIndex() > snapshotIndex && contradicts(own)) {
             replace(own);
         }
+    }
+
+    /** Whether the file has a different membership at the index of this entry. */
+    private boolean contradicts(LogEntryProto group) throws IOException {
+        return read(file)
+                .filter(saved -> saved.getIndex() == group.getIndex())
+                .filter(saved -> !saved.getConfigurationEntry().equals(group.getConfigurationEntry()))
+                .isPresent();
     }
 
     /**
@@ -133,11 +146,15 @@ public final class GroupFile {
     }
 
     private static long indexIn(Path file) throws IOException {
+        return read(file).map(LogEntryProto::getIndex).orElse(-1L);
+    }
+
+    private static Optional<LogEntryProto> read(Path file) throws IOException {
         try {
-            LogEntryProto there = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return there.hasConfigurationEntry() ? there.getIndex() : -1;
+            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
+                    .filter(LogEntryProto::hasConfigurationEntry);
         } catch (NoSuchFileException | InvalidProtocolBufferException notWritten) {
-            return -1;
+            return Optional.empty();
         }
     }
 
