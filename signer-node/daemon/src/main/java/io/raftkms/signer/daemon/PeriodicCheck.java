@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon;
 
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Ticks;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -13,9 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class PeriodicCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicCheck.class);
 
+    private final RepeatedFailures defects = new RepeatedFailures();
     private final String name;
     private final Runnable check;
-    private String told = "";
 
     private PeriodicCheck(String name, Runnable check) {
         this.name = name;
@@ -52,10 +53,9 @@ public final class PeriodicCheck {
     private void run() {
         try {
             check.run();
-            told = "";
+            defects.end(this);
         } catch (RuntimeException defect) {
-            if (!defect.toString().equals(told)) {
-                told = defect.toString();
+            if (defects.isNew(this, defect.toString())) {
                 LOG.error("{} failed; it will run again", name, defect);
             }
         }

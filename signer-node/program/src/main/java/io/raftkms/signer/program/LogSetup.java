@@ -8,6 +8,7 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.filter.Filter;
@@ -16,6 +17,10 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.raftkms.signer.config.LogFormat;
 import io.raftkms.signer.config.LogSettings;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /** Sends the log to standard error, in the form and at the level of the configuration. */
@@ -113,6 +118,7 @@ public final class LogSetup {
         unblocked.setQueueSize(QUEUED_LINES);
         unblocked.setNeverBlock(true);
         unblocked.addFilter(new NotReadyRaft());
+        unblocked.addFilter(new RepeatedRaftError());
         unblocked.addAppender(console);
         unblocked.start();
         return unblocked;
@@ -126,6 +132,34 @@ public final class LogSetup {
                     && event.getThrowableProxy() != null
                     && event.getThrowableProxy().getClassName().endsWith(".ServerNotReadyException");
             return ordinary ? FilterReply.DENY : FilterReply.NEUTRAL;
+        }
+    }
+
+    /**
+     * Ratis logs an error for each entry or snapshot that it cannot accept, and the leader tries again twice a second.
+     * Ratis does not log when that ends, so the error is repeated at long intervals.
+     */
+    static final class RepeatedRaftError extends Filter<ILoggingEvent> {
+        static final Duration INTERVAL = Duration.ofMinutes(10);
+
+        private final Set<String> logged = new HashSet<>();
+        private Instant since = Instant.EPOCH;
+
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            boolean isRaftError =
+                    event.getLevel() == Level.ERROR && event.getLoggerName().startsWith("org.apache.ratis");
+            return !isRaftError || isNew(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
+        }
+
+        private synchronized boolean isNew(ILoggingEvent event) {
+            if (Duration.between(since, event.getInstant()).abs().compareTo(INTERVAL) >= 0) {
+                logged.clear();
+                since = event.getInstant();
+            }
+            // The pattern of the message lacks the ids of the calls.
+            IThrowableProxy cause = event.getThrowableProxy();
+            return logged.add(event.getMessage() + (cause == null ? "" : cause.getClassName()));
         }
     }
 

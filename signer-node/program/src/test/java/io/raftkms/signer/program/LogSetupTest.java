@@ -15,6 +15,7 @@ import io.raftkms.signer.config.LogLevel;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.program.LogSetup.WholeTextEncoder;
 import java.io.IOException;
+import java.time.Instant;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,31 @@ class LogSetupTest {
     void entryThatArrivesDuringAStopIsNoErrorButOtherFailuresOfRaftAre() {
         assertThat(judge(new ServerNotReadyException("closing"))).isEqualTo(FilterReply.DENY);
         assertThat(judge(new IOException("disk"))).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    @Test
+    void errorThatRaftRepeatsIsLoggedOnceInAnInterval() {
+        LogSetup.RepeatedRaftError filter = new LogSetup.RepeatedRaftError();
+        Instant first = Instant.parse("2027-01-01T00:00:00Z");
+        Instant soon = first.plusSeconds(1);
+        Instant later = first.plus(LogSetup.RepeatedRaftError.INTERVAL);
+        Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis.server.RaftServer");
+        Logger ours = (Logger) LoggerFactory.getLogger(LogSetup.class);
+
+        assertThat(filter.decide(error(ratis, new IOException("call 1"), first)))
+                .isEqualTo(FilterReply.NEUTRAL);
+        assertThat(filter.decide(error(ratis, new IOException("call 2"), soon))).isEqualTo(FilterReply.DENY);
+        assertThat(filter.decide(error(ratis, new IllegalStateException(), soon)))
+                .isEqualTo(FilterReply.NEUTRAL);
+        assertThat(filter.decide(error(ours, new IOException("call 2"), soon))).isEqualTo(FilterReply.NEUTRAL);
+        assertThat(filter.decide(error(ratis, new IOException("call 3"), later)))
+                .isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    private static LoggingEvent error(Logger logger, Exception failure, Instant at) {
+        LoggingEvent event = new LoggingEvent("", logger, Level.ERROR, "failed", failure, null);
+        event.setInstant(at);
+        return event;
     }
 
     private static FilterReply judge(Exception failure) {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.signer.marks.rpc.Turns;
 import java.time.Duration;
 import java.util.Set;
@@ -26,6 +27,7 @@ public final class ChainTasks {
     private static final long IDLE_SECONDS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ChainTasks.class);
 
+    private final RepeatedFailures defects = new RepeatedFailures();
     private final String name;
     private final Executor threads;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
@@ -93,10 +95,13 @@ public final class ChainTasks {
     private void run(String chainId, ChainTask task) {
         try {
             task.run();
+            defects.end(chainId);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException defect) {
-            LOG.error("chain {}: {} failed; it will run again", chainId, name, defect);
+            if (defects.isNew(chainId, defect.toString())) {
+                LOG.error("chain {}: {} failed; it will run again", chainId, name, defect);
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.evidence.RpcSources;
@@ -69,6 +70,7 @@ final class Witnesses {
         void judge(Sighting sighting) throws IOException, InterruptedException;
     }
 
+    private final RepeatedFailures defects = new RepeatedFailures();
     private final List<Witness> nodes;
     private final Set<Witness> outdated = new HashSet<>();
     private final Set<String> misfits = new HashSet<>();
@@ -119,7 +121,9 @@ final class Witnesses {
                 }
                 node.look = CompletableFuture.runAsync(() -> node.read(keys, depth, wanted, nanoTime), threads)
                         .whenComplete((done, defect) -> {
-                            if (defect != null) {
+                            if (defect == null) {
+                                defects.end(node.rpc);
+                            } else if (defects.isNew(node.rpc, defect.toString())) {
                                 LOG.error("chain {}: the read of node {} failed", node.rpc.chainId(), node.rpc, defect);
                             }
                         });

@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.consensus.message.MessageCode;
@@ -52,6 +53,7 @@ final class DefinitionFollower implements AutoCloseable {
      */
     record Rejection(Problem why, boolean unwritten) {}
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final ClusterMember member;
     private final MemberSettings settings;
     private final MemberCertificates certificates;
@@ -166,8 +168,11 @@ final class DefinitionFollower implements AutoCloseable {
                         judge();
                         signAgain();
                     }
+                    failures.end(this);
                 } catch (MemberFaultException | RuntimeException e) {
-                    LOG.warn("cannot process the chain definitions; trying again: {}", PlainCause.of(e));
+                    if (failures.isNew(this, PlainCause.of(e))) {
+                        LOG.warn("cannot process the chain definitions; trying again: {}", PlainCause.of(e));
+                    }
                 }
                 signal.await(RECHECK);
             }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class GuessFile implements GuessRecord, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GuessFile.class);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final SignedGuesses file;
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DaemonThreads.named("guess-record"));
@@ -58,10 +60,15 @@ final class GuessFile implements GuessRecord, AutoCloseable {
                 () -> {
                     try {
                         write.run();
+                        if (failures.end(this)) {
+                            LOG.info("the record of guesses can be written again");
+                        }
                     } catch (IOException e) {
-                        LOG.error(
-                                "the record of guesses cannot be written; votes wait for the log instead: {}",
-                                e.getMessage());
+                        if (failures.isNew(this, String.valueOf(e.getMessage()))) {
+                            LOG.error(
+                                    "the record of guesses cannot be written; votes wait for the log instead: {}",
+                                    e.getMessage());
+                        }
                         throw new CompletionException(e);
                     }
                 },

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.rotation;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
@@ -56,6 +57,7 @@ public final class RotationWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(RotationWatch.class);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final ClusterMember member;
     private final Supplier<Map<String, ChainDefinition>> rotating;
     private final Function<String, Optional<ChainRpc>> readers;
@@ -240,17 +242,23 @@ public final class RotationWatch {
 
     /** @param always runs afterwards, also if the task fails or cannot start */
     private void run(Watched one, ChainTask task, Runnable always) {
+        String chainId = one.rotation.old().chainId();
+        // Each step of a rotation is another lambda.
+        Object step = List.of(chainId, task.getClass());
         try {
             threads.execute(() -> {
                 try {
                     task.run();
+                    failures.end(step);
                 } catch (InterruptedException closing) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException e) {
-                    LOG.warn(
-                            "chain {}: a step of the key rotation failed, and will run again: {}",
-                            one.rotation.old().chainId(),
-                            PlainCause.of(e));
+                    if (failures.isNew(step, PlainCause.of(e))) {
+                        LOG.warn(
+                                "chain {}: a step of the key rotation failed, and will run again: {}",
+                                chainId,
+                                PlainCause.of(e));
+                    }
                 } finally {
                     always.run();
                 }

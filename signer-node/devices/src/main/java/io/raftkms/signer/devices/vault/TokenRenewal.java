@@ -2,6 +2,7 @@ package io.raftkms.signer.devices.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.devices.vault.VaultServer.VaultAnswer;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
@@ -33,6 +34,7 @@ final class TokenRenewal {
     /** The server counts in whole seconds. */
     private static final Duration EXACTNESS = Duration.ofSeconds(1);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final VaultServer server;
     private final Path file;
     private final SecretFile secrets;
@@ -94,12 +96,15 @@ final class TokenRenewal {
     private void attend(VaultToken old) {
         try {
             VaultToken next = next(old);
+            failures.end(this);
             // A session that was opened again in the meantime has read the file itself.
             if (held.compareAndSet(old, next)) {
                 warnIfLost(next);
             }
         } catch (KeyUnusableException | RuntimeException e) {
-            LOG.warn("the token for {} in {} was not renewed: {}", server, file, e.getMessage());
+            if (failures.isNew(this, String.valueOf(e.getMessage()))) {
+                LOG.warn("the token for {} in {} was not renewed: {}", server, file, e.getMessage());
+            }
             long now = nanoTime.getAsLong();
             held.compareAndSet(old, old.after(old.renewable(), old.leftAt(now), now));
         } finally {

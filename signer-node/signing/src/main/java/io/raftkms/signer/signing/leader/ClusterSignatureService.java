@@ -5,6 +5,7 @@ import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.peer.PeerCallException;
 import io.raftkms.consensus.rule.KeyId;
@@ -48,6 +49,7 @@ public final class ClusterSignatureService implements SignatureService {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSignatureService.class);
 
+    private final RepeatedFailures defects = new RepeatedFailures();
     private final ClusterMember member;
     private final LeaderSigning leaderSigning;
     private final LinkKeys keys;
@@ -323,12 +325,19 @@ public final class ClusterSignatureService implements SignatureService {
      * requests would never complete.
      */
     private void checkAll() {
+        boolean failed = false;
         for (HeldRequest one : held) {
             try {
                 one.check();
             } catch (RuntimeException defect) {
-                LOG.error("checking a waiting request failed; the check will be retried", defect);
+                failed = true;
+                if (defects.isNew(this, defect.toString())) {
+                    LOG.error("checking a waiting request failed; the check will be retried", defect);
+                }
             }
+        }
+        if (!failed) {
+            defects.end(this);
         }
     }
 }

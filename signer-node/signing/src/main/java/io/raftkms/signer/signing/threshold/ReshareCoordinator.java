@@ -8,6 +8,7 @@ import static io.raftkms.signer.signing.threshold.Plans.step;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -59,6 +60,7 @@ final class ReshareCoordinator {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(3);
     static final Duration LAST_RETRY = Duration.ofMinutes(2);
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final Resharing resharing;
     private final Partners partners;
     private final Rosters rosters;
@@ -362,7 +364,9 @@ final class ReshareCoordinator {
                                 : null)
                 .whenComplete((done, failure) -> {
                     refreshing.set(false);
-                    if (failure != null) {
+                    if (failure == null) {
+                        failures.end(file.publicKey());
+                    } else if (failures.isNew(file.publicKey(), ShareRefusal.reason(failure))) {
                         LOG.warn(
                                 "{} the automatic refresh of key {} failed and will be retried: {}",
                                 MessageCode.SHARES_NOT_RENEWED,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -111,6 +112,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             ReshareCoordinator coordinator,
             AtomicBoolean isNew) {}
 
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final ClusterMember member;
     private final OwnKeys keys;
     private final Context context;
@@ -456,9 +458,12 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         try {
             if (force) {
                 given.force();
+                failures.end(given);
             }
         } catch (IOException e) {
-            LOG.warn("data/given-shares cannot be fsynced: {}", e.getMessage());
+            if (failures.isNew(given, String.valueOf(e.getMessage()))) {
+                LOG.warn("data/given-shares cannot be fsynced: {}", e.getMessage());
+            }
         }
     }
 
