@@ -7,6 +7,7 @@ import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Ticks;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -101,6 +102,7 @@ final class RunningRaft {
     private final UnreachableVoters away = new UnreachableVoters(System::nanoTime);
     private final RaftServer server;
     private final Acknowledgements acknowledgements;
+    private final RepeatedFailures failedChecks = new RepeatedFailures();
     private GroupConfiguration lastGroup = GroupConfiguration.configured(List.of());
 
     /**
@@ -483,11 +485,12 @@ final class RunningRaft {
     private void guard(Runnable task) {
         try {
             task.run();
+            failedChecks.end(task);
         } catch (RuntimeException e) {
-            if (member.failStop.isArmed()) {
+            if (member.failStop.isArmed() && failedChecks.isNew(task, e.toString())) {
                 LOG.warn("a periodic check failed; it will run again", e);
             } else {
-                LOG.debug("a periodic check ran while Raft was shutting down", e);
+                LOG.debug("a periodic check failed again, or while Raft was shutting down", e);
             }
         } catch (Error e) {
             member.failStop.halt(MessageCode.RAFT_WORKER_DEAD, "A periodic check failed with a fatal error", e);

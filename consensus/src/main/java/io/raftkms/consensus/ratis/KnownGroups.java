@@ -1,6 +1,7 @@
 package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.RepeatedFailures;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -57,6 +58,9 @@ public final class KnownGroups {
      */
     private final NavigableSet<Entry> noted =
             new TreeSet<>(Comparator.comparingLong(Entry::index).thenComparingLong(Entry::term));
+
+    private final RepeatedFailures failedRestores = new RepeatedFailures();
+    private final RepeatedFailures failedGrants = new RepeatedFailures();
 
     private volatile GroupLog log;
     private long highest = -1;
@@ -144,9 +148,12 @@ public final class KnownGroups {
         for (long index : dropped()) {
             try {
                 now.redeliver(index, delivered);
+                failedRestores.end(index);
                 LOG.info("restored membership from log entry {}", index);
             } catch (IOException e) {
-                LOG.warn("cannot restore membership from log entry {}: {}", index, e.getMessage());
+                if (failedRestores.isNew(index, e.toString())) {
+                    LOG.warn("cannot restore membership from log entry {}: {}", index, e.getMessage());
+                }
             }
         }
     }
@@ -161,8 +168,11 @@ public final class KnownGroups {
         }
         try {
             log.voteFor(newest);
+            failedGrants.end(this);
         } catch (IOException e) {
-            LOG.warn("cannot grant Raft votes to members that are not in this member's log: {}", e.getMessage());
+            if (failedGrants.isNew(this, e.toString())) {
+                LOG.warn("cannot grant Raft votes to members that are not in this member's log: {}", e.getMessage());
+            }
         }
     }
 

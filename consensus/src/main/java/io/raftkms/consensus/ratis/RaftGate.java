@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.tls.MemberTls;
 import java.security.cert.X509Certificate;
@@ -370,6 +371,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
 
         private final MemberThreads threads;
         private final CompletableFuture<RaftServer.Division> division = new CompletableFuture<>();
+        private final RepeatedFailures timeouts = new RepeatedFailures();
 
         ListenerTimer(MemberThreads threads) {
             this.threads = threads;
@@ -384,8 +386,11 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             if (!(message instanceof AppendEntriesRequestProto append) || append.getEntriesCount() == 0 || end()) {
                 return Optional.empty();
             }
-            LOG.warn("rejected log entries: timed out waiting for Raft to start or for this listener's election "
-                    + "timer to stop");
+            // Raft starts once, and a member is a listener once, so this failure never begins again.
+            if (timeouts.isNew(this, "timeout")) {
+                LOG.warn("rejected log entries: timed out waiting for Raft to start or for this listener's election "
+                        + "timer to stop");
+            }
             return Optional.of(Status.UNAVAILABLE.withDescription("not ready for log entries yet"));
         }
 
@@ -439,6 +444,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     static final class GroupInterceptor extends MessageCheck {
         private final KnownGroups groups;
         private final Consumer<InstallSnapshotRequestProto> beforeInstallation;
+        private final RepeatedFailures rejections = new RepeatedFailures();
 
         GroupInterceptor(KnownGroups groups, Consumer<InstallSnapshotRequestProto> beforeInstallation) {
             this.groups = groups;
@@ -447,14 +453,20 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
 
         @Override
         Optional<Status> refusal(Object message) {
-            if (!(message instanceof InstallSnapshotRequestProto install) || groups.mayInstall(install)) {
+            if (!(message instanceof InstallSnapshotRequestProto install)) {
                 return Optional.empty();
             }
-            LOG.warn(
-                    "rejected a snapshot of term {} with the membership from log entry {}: the term or "
-                            + "the membership is outdated",
-                    install.getLeaderTerm(),
-                    install.getLastRaftConfigurationLogEntryProto().getIndex());
+            if (groups.mayInstall(install)) {
+                rejections.end(this);
+                return Optional.empty();
+            }
+            if (rejections.isNew(this, "term " + install.getLeaderTerm())) {
+                LOG.warn(
+                        "rejected a snapshot of term {} with the membership from log entry {}: the term or "
+                                + "the membership is outdated",
+                        install.getLeaderTerm(),
+                        install.getLastRaftConfigurationLogEntryProto().getIndex());
+            }
             return Optional.of(
                     Status.FAILED_PRECONDITION.withDescription("the snapshot's term or membership is outdated"));
         }
