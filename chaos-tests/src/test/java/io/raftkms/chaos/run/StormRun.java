@@ -28,7 +28,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs processes on this machine under a schedule of faults, and judges them by what an observer saw. As a program it has
@@ -42,7 +45,7 @@ public record StormRun(Program program, Plan plan, StormKind kind, Path director
     private static final String USAGE =
             "usage: [--seed S] [--seconds N] [--script NAME] [--honest N] [--hostile N] [--distance D] [--rate R]"
                     + " [--raw-bytes N] [--members 3|5] [--small-logs yes|no] [--changes yes|no]"
-                    + " [--turbulence yes|no] [--bundle DIR] [--workplace DIR]";
+                    + " [--turbulence yes|no] [--faults NAME,...] [--bundle DIR] [--workplace DIR]";
     private static final String DEFAULTS = "--seconds 60 --honest 1 --hostile 0 --distance lan --rate 50 --raw-bytes 0";
     private static final Duration SIGNATURE = Duration.ofSeconds(60);
     private static final int SIGNATURES_BEFORE = 20;
@@ -83,8 +86,8 @@ public record StormRun(Program program, Plan plan, StormKind kind, Path director
             Path named = program.home().resolve("chaos-tests/schedules").resolve(script.get());
             schedule = Schedule.parse(Files.readString(Files.exists(named) ? named : Path.of(script.get())));
         } else {
-            schedule =
-                    Schedule.random(seed, Duration.ofSeconds(options.number("--seconds")), EnumSet.allOf(Fault.class));
+            Set<Fault> faults = options.given("--faults").map(StormRun::faults).orElse(EnumSet.allOf(Fault.class));
+            schedule = Schedule.random(seed, Duration.ofSeconds(options.number("--seconds")), faults);
         }
         StormKind kind = (script.isPresent() ? StormKind.PLAIN : StormKind.drawn(seed)).overriddenBy(options);
         Plan plan = new Plan(
@@ -97,6 +100,12 @@ public record StormRun(Program program, Plan plan, StormKind kind, Path director
                 options.number("--raw-bytes"),
                 options.without("--bundle", "--workplace").line("chaos-tests/suites/storm"));
         return new StormRun(program, plan, kind, directory, out);
+    }
+
+    private static Set<Fault> faults(String names) {
+        return Stream.of(names.toUpperCase(Locale.ROOT).split(","))
+                .map(Fault::valueOf)
+                .collect(Collectors.toSet());
     }
 
     /**
