@@ -76,18 +76,18 @@ public final class AuditCommand extends CommandGroup {
             description = {
                 "Verify the hash chain of an audit log.",
                 "If lines were changed, removed or added, the command prints the file and the line number.",
-                "The hash chain alone cannot show that the end of the log was cut off or rewritten."
-                        + " To detect this, save the log's head (the number and hash of its last line) in"
-                        + " another place. When you verify the log later, pass the saved head with --head. The"
-                        + " member also saves the head in a file, called the anchor file. To use the member's"
-                        + " current anchor file, give -c. To use a copy of that file, give --anchor."
+                "The hash chain alone cannot show that the end of the log was cut off. The member therefore saves the"
+                        + " log's head (the number and hash of its last line) in the anchor file. For DIR, the command"
+                        + " reads DIR.anchor, unless you give -c or --anchor. An intruder can rewrite that file too, so"
+                        + " also save heads on another host, and pass them with --head."
             },
             exitCodeList = {
                 ExitHelp.OK + "the audit log is intact",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the audit log is missing or unreadable",
-                ExitHelp.REFUSED + "lines were changed, removed or added"
+                ExitHelp.REFUSED + "lines were changed, removed or added",
+                ExitHelp.FOUND + "neither an anchor file nor --head verifies the end of the log"
             })
     static final class AuditVerifyCommand extends AuditFilesCommand {
         @Option(
@@ -114,13 +114,23 @@ public final class AuditCommand extends CommandGroup {
         @Override
         public Integer call() {
             AuditVerdict verdict = files().verify(given, Optional.ofNullable(environment.path(anchor)), this::usage);
-            if (!verdict.intact() && !result.asJson()) {
-                throw new CommandException(verdict.findings().stream()
-                        .map(finding -> Failure.of(MessageCode.AUDIT_DAMAGED, verdict.directory() + "/" + finding))
-                        .toList());
+            if (verdict.intact()) {
+                result.print(verdict, out -> print(verdict, out));
+                return ExitCode.OK.code();
             }
-            result.print(verdict, out -> print(verdict, out));
-            return verdict.intact() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
+            List<Failure> failures = verdict.findings().isEmpty()
+                    ? List.of(Failure.of(
+                            MessageCode.AUDIT_END_UNVERIFIED,
+                            verdict.directory() + " ends with " + verdict.head()
+                                    + ", but no anchor file shows that this is the last line"))
+                    : verdict.findings().stream()
+                            .map(finding -> Failure.of(MessageCode.AUDIT_DAMAGED, verdict.directory() + "/" + finding))
+                            .toList();
+            if (!result.asJson()) {
+                throw new CommandException(failures);
+            }
+            result.print(verdict, out -> {});
+            return failures.get(0).code().exitCode().code();
         }
 
         private static void print(AuditVerdict verdict, PrintWriter out) {

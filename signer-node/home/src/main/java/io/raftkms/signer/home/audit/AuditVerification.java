@@ -361,6 +361,11 @@ public final class AuditVerification {
             gaps = List.copyOf(gaps);
             notes = List.copyOf(notes);
         }
+
+        /** The same verdict for a chain whose end nothing vouches for: not intact, even without a finding. */
+        public AuditVerdict withUnverifiedEnd() {
+            return new AuditVerdict(false, directory, files, lines, firstSeq, head, upto, findings, gaps, notes);
+        }
     }
 
     /**

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of an audit log, which may be a copy. Every method fails with {@link CommandException}.
  *
- * @param anchor the file with the head of the chain; empty if only a directory was named
+ * @param anchor the file with the head of the chain; it may be missing
  */
 @NullMarked
-public record AuditFiles(Path directory, Optional<Path> anchor) {
+public record AuditFiles(Path directory, Path anchor) {
     /** @param unreadable the number of lines that cannot be read */
     public record Conflicts(String directory, List<Found> conflicts, long unreadable) {}
 
@@ -84,7 +84,7 @@ public record AuditFiles(Path directory, Optional<Path> anchor) {
         }
     }
 
-    /** Makes sure that the directory has at least one audit file. */
+    /** Makes sure that the directory has at least one audit file. Without an anchor, the one beside it counts. */
     public static AuditFiles in(Path directory, Optional<Path> anchor) {
         try {
             if (!Files.isDirectory(directory) || !AuditReader.hasFiles(directory)) {
@@ -93,29 +93,41 @@ public record AuditFiles(Path directory, Optional<Path> anchor) {
         } catch (IOException e) {
             throw unreadable(directory, e);
         }
-        return new AuditFiles(directory, anchor);
+        return new AuditFiles(directory, anchor.orElseGet(() -> beside(directory.normalize())));
     }
 
-    /** @param malformed makes the failure for a head that cannot be parsed */
+    private static Path beside(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + ".anchor");
+    }
+
+    /**
+     * The log is intact only if its end is verified: by the anchor, or by a given head of the last line.
+     *
+     * @param malformed makes the failure for a head that cannot be parsed
+     */
     public AuditVerdict verify(
             List<String> givenHeads, Optional<Path> otherAnchor, Function<String, RuntimeException> malformed) {
         // Read the heads before the chain: the chain may be growing, and is never behind its head.
         List<AuditHead> heads = new ArrayList<>();
-        Optional<Path> kept = otherAnchor.or(() -> anchor);
+        Path kept = otherAnchor.orElse(anchor);
         try {
             try {
                 givenHeads.forEach(text -> heads.add(AuditHead.parse(text)));
             } catch (IllegalArgumentException e) {
                 throw malformed.apply(String.valueOf(e.getMessage()));
             }
-            if (kept.isPresent()) {
-                try {
-                    AuditAnchor.read(kept.get()).ifPresent(heads::add);
-                } catch (IllegalArgumentException e) {
-                    throw malformed.apply("the anchor " + kept.get() + " is damaged: " + e.getMessage());
-                }
+            Optional<AuditHead> anchored;
+            try {
+                anchored = AuditAnchor.read(kept);
+            } catch (IllegalArgumentException e) {
+                throw malformed.apply("the anchor " + kept + " is damaged: " + e.getMessage());
             }
-            return AuditVerification.of(directory, heads);
+            anchored.ifPresent(heads::add);
+            AuditVerdict verdict = AuditVerification.of(directory, heads);
+            boolean endVerified =
+                    anchored.filter(head -> head.seq() >= verdict.firstSeq()).isPresent()
+                            || heads.stream().anyMatch(head -> head.toString().equals(verdict.head()));
+            return endVerified ? verdict : verdict.withUnverifiedEnd();
         } catch (IOException e) {
             throw unreadable(directory, e);
         }
