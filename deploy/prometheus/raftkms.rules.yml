@@ -371,6 +371,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the certificate expires in {{ $value | humanizeDuration }}. To renew it, first run `sudo raftkms cluster cert request` on that host."
 
+      # Tokens that were created together expire together, and all members then stop signing.
+      - alert: RaftkmsTokenExpires
+        expr: raftkms_tokens_expiring > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }}: the Vault token expires soon or has expired, and cannot be renewed. Write a new token to the file that `sudo raftkms status` names."
+
       - alert: RaftkmsCaExpires
         expr: min by (job) (raftkms_ca_seconds_left) < 60 * 86400
         labels:

@@ -763,6 +763,25 @@ tests:
         eval_time: 2m
         exp_alerts: []
 
+  - name: "RaftkmsTokenExpires: fires until the token is replaced"
+    interval: 1m
+    input_series:
+      - series: 'raftkms_tokens_expiring{job="raftkms",instance="a:26680"}'
+        values: '1+0x7 0+0x3'
+    alert_rule_test:
+      - alertname: RaftkmsTokenExpires
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              instance: a:26680
+            exp_annotations:
+              summary: "a:26680: the Vault token expires soon or has expired, and cannot be renewed. Write a new token to the file that `sudo raftkms status` names."
+      - alertname: RaftkmsTokenExpires
+        eval_time: 10m
+        exp_alerts: []
+
   - name: "RaftkmsCaExpires: thirty days are left"
     interval: 15s
     input_series:

@@ -191,6 +191,11 @@ public final class DeviceConsensusKey implements ConsensusKey {
     }
 
     @Override
+    public Optional<String> expiry() {
+        return device.expiry();
+    }
+
+    @Override
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
         return run(() -> signOrRetry(bytes), deadline);
     }

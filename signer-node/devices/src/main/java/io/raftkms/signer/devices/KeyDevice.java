@@ -5,6 +5,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
+import java.util.Optional;
 
 /**
  * A connection to one key in a device or service, which signs by itself. {@link DeviceConsensusKey} calls it on one thread, and
@@ -34,6 +35,11 @@ public interface KeyDevice extends AutoCloseable {
      * @throws KeyUnusableException with the cause and what to do
      */
     ByteString sign(ByteString bytes) throws KeyUnusableException;
+
+    /** Says when the device will lock this member out, if that is near and only an operator can prevent it. Any thread. */
+    default Optional<String> expiry() {
+        return Optional.empty();
+    }
 
     /** Ends the session, also one that is broken; does nothing without one. It may be opened again. */
     @Override

@@ -250,12 +250,23 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
                 .toList();
     }
 
+    /** One sentence for each key whose token is about to expire. */
+    List<String> expiries() {
+        return current().file().ring().keys().stream()
+                .flatMap(key -> key.expiry().stream())
+                .toList();
+    }
+
     /** One problem for each provider that could not be opened, and for each key that does not sign now. */
     List<Problem> warnings() {
         LoadedChains now = current();
         List<Problem> all = new ArrayList<>();
         now.file().ring().unopened().forEach(fault -> all.add(fault.failure().problem()));
         all.addAll(held.warnings());
+        expiries()
+                .forEach(expiry -> all.add(ProblemKind.TOKEN_EXPIRES.seen(
+                        expiry,
+                        "Write a new token to that file. The member reads it within two minutes, without a restart")));
         now.file().secondShares().forEach(second -> all.add(second.failure().problem()));
         now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
         now.nextKeys()

@@ -83,6 +83,9 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
         metrics.gauge(MetricFamily.LEADERLESS.series(), leaderWatch::leaderlessSeconds);
         metrics.gauge(MetricFamily.CERTIFICATE_LEFT.series(), health.certificates()::ownSecondsLeft);
         metrics.gauge(MetricFamily.CA_LEFT.series(), health.certificates()::authoritySecondsLeft);
+        metrics.gauge(
+                MetricFamily.TOKENS_EXPIRING.series(),
+                () -> parts.keys().expiries().size());
         metrics.gauge(MetricFamily.DRAINED.series(), () -> health.drain().drained() ? 1 : 0);
     }
 }

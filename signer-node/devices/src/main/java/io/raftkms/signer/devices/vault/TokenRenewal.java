@@ -41,6 +41,7 @@ final class TokenRenewal {
     private final LongSupplier nanoTime;
     private final AtomicReference<VaultToken> held = new AtomicReference<>();
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final AtomicBoolean warned = new AtomicBoolean();
     /** The namespaces that the token can be from: that of the mount, each one above it, and the root, which is empty. */
     private final List<Optional<String>> namespaces;
     /** The one in which the server last answered. */
@@ -70,7 +71,7 @@ final class TokenRenewal {
     VaultToken open(Duration limit) throws KeyUnusableException {
         VaultToken token = lookUp(read(), limit);
         held.set(token);
-        warnIfLost(token);
+        warnIfLost();
         return token;
     }
 
@@ -98,16 +99,15 @@ final class TokenRenewal {
             VaultToken next = next(old);
             failures.end(this);
             // A session that was opened again in the meantime has read the file itself.
-            if (held.compareAndSet(old, next)) {
-                warnIfLost(next);
-            }
+            held.compareAndSet(old, next);
         } catch (KeyUnusableException | RuntimeException e) {
             if (failures.isNew(this, String.valueOf(e.getMessage()))) {
                 LOG.warn("the token for {} in {} was not renewed: {}", server, file, e.getMessage());
             }
             long now = nanoTime.getAsLong();
-            held.compareAndSet(old, old.after(old.renewable(), old.leftAt(now), now));
+            held.compareAndSet(old, old.failedAt(now));
         } finally {
+            warnIfLost();
             busy.set(false);
         }
     }
@@ -199,16 +199,24 @@ final class TokenRenewal {
         }
     }
 
-    private void warnIfLost(VaultToken token) {
-        long now = nanoTime.getAsLong();
-        if (token.isLost(now)) {
-            LOG.warn(
-                    "the token for {} in {} expires at {} and cannot be renewed. Before the token expires, write a"
-                            + " new token to the file. No restart is needed",
-                    server,
-                    file,
-                    Instant.now().plus(token.leftAt(now)).truncatedTo(ChronoUnit.SECONDS));
+    private void warnIfLost() {
+        Optional<String> expiry = expiry();
+        if (!warned.getAndSet(expiry.isPresent())) {
+            expiry.ifPresent(end -> LOG.warn("{}. Write a new token to the file. No restart is needed", end));
         }
+    }
+
+    /** Says when the token ends, if it is lost. */
+    Optional<String> expiry() {
+        long now = nanoTime.getAsLong();
+        return Optional.ofNullable(held.get())
+                .filter(token -> token.isLost(now))
+                .map(token -> "the token for " + server + " in " + file
+                        + (token.hasEnded(now)
+                                ? " has expired"
+                                : " expires at "
+                                        + Instant.now().plus(token.leftAt(now)).truncatedTo(ChronoUnit.MINUTES))
+                        + " and cannot be renewed");
     }
 
     /**
@@ -216,13 +224,18 @@ final class TokenRenewal {
      *
      * @param known false if its policies do not let it look itself up; the other facts are then missing
      * @param renewable whether its end can be moved
+     * @param failed whether the last attempt to renew or exchange it failed
      * @param whole how long it was valid when it was made; zero if it has no end
      * @param left how long it is still valid, seen from {@code asOf}
      * @param asOf as {@link System#nanoTime}
      */
-    record VaultToken(String text, boolean known, boolean renewable, Duration whole, Duration left, long asOf) {
+    record VaultToken(
+            String text, boolean known, boolean renewable, boolean failed, Duration whole, Duration left, long asOf) {
         /** For people who renew tokens by hand, a tenth of a month is time enough. An agent has acted long before. */
         private static final int LAST_PART = 10;
+
+        /** How soon a lost token is exchanged for a new one in the file, which ends the alarm. */
+        private static final Duration RETRY = Duration.ofMinutes(1);
 
         /** What the server says in {@code auth/token/lookup-self}. */
         static VaultToken parse(String text, JsonNode data, long now) {
@@ -230,16 +243,20 @@ final class TokenRenewal {
             Duration left = Duration.ofSeconds(ends ? data.path("ttl").asLong() : 0);
             Duration whole = Duration.ofSeconds(
                     ends ? Math.max(1, data.path("creation_ttl").asLong()) : 0);
-            return new VaultToken(text, true, data.path("renewable").asBoolean(), whole, left, now);
+            return new VaultToken(text, true, data.path("renewable").asBoolean(), false, whole, left, now);
         }
 
         static VaultToken unknown(String text, long now) {
-            return new VaultToken(text, false, false, Duration.ZERO, Duration.ZERO, now);
+            return new VaultToken(text, false, false, false, Duration.ZERO, Duration.ZERO, now);
         }
 
         /** The same token, after an attempt to renew it. */
         VaultToken after(boolean stillRenewable, Duration nowLeft, long now) {
-            return new VaultToken(text, known, stillRenewable, whole, nowLeft, now);
+            return new VaultToken(text, known, stillRenewable, false, whole, nowLeft, now);
+        }
+
+        VaultToken failedAt(long now) {
+            return new VaultToken(text, known, renewable, true, whole, leftAt(now), now);
         }
 
         Duration leftAt(long now) {
@@ -253,12 +270,13 @@ final class TokenRenewal {
 
         /** Whether half of the time is over, so that there is time for more attempts. */
         boolean isDue(long now) {
-            return !whole.isZero() && leftAt(now).compareTo(left.dividedBy(2)) <= 0;
+            return (!whole.isZero() && leftAt(now).compareTo(left.dividedBy(2)) <= 0)
+                    || (isLost(now) && now - asOf >= RETRY.toNanos());
         }
 
         /** Whether it ends soon, and nothing can be done about it. */
         boolean isLost(long now) {
-            return !whole.isZero() && !renewable && leftAt(now).compareTo(whole.dividedBy(LAST_PART)) <= 0;
+            return !whole.isZero() && (!renewable || failed) && leftAt(now).compareTo(whole.dividedBy(LAST_PART)) <= 0;
         }
 
         /** Leaves out the secret. */

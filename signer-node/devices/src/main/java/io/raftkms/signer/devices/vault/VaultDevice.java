@@ -14,6 +14,7 @@ import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +94,11 @@ public final class VaultDevice implements KeyDevice {
         ByteString signature = key.signature(answer.data());
         token.check();
         return signature;
+    }
+
+    @Override
+    public Optional<String> expiry() {
+        return token.expiry();
     }
 
     /** The connection may stay: the next session uses it if it still works. */

@@ -362,6 +362,33 @@ class VaultDeviceTest {
         await().until(() -> said().stream().anyMatch(line -> line.contains("cannot be renewed")));
     }
 
+    @Test
+    void expiryIsReportedUntilTheFileHasANewToken() throws Exception {
+        vault.renewable = false;
+        device.open();
+        assertThat(device.expiry()).isEmpty();
+
+        pass(55);
+        assertThat(device.expiry().orElseThrow()).contains(tokenFile().toString());
+
+        vault.tokens.add(SECOND);
+        storeToken(SECOND);
+        device.sign(BYTES);
+        await().until(() -> device.expiry().isEmpty());
+    }
+
+    @Test
+    void onlyATokenWhoseRenewalFailsIsLost() {
+        Duration day = Duration.ofDays(1);
+        TokenRenewal.VaultToken late = new TokenRenewal.VaultToken("t", true, true, false, day, Duration.ofHours(2), 0);
+
+        assertThat(late.isLost(0)).isFalse();
+        assertThat(late.failedAt(0).isLost(0)).isTrue();
+        assertThat(late.failedAt(0).isDue(Duration.ofSeconds(59).toNanos())).isFalse();
+        assertThat(late.failedAt(0).isDue(Duration.ofMinutes(1).toNanos())).isTrue();
+        assertThat(late.failedAt(0).after(true, day, 0).isLost(0)).isFalse();
+    }
+
     private void pass(int seconds) {
         now.addAndGet(Duration.ofSeconds(seconds).toNanos());
     }

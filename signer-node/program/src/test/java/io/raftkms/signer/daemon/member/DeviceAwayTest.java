@@ -15,6 +15,9 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.devices.FakeService;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -43,6 +46,7 @@ class DeviceAwayTest {
     private final RecordedKey key = new RecordedKey(1);
     private volatile RecordedKey present = key;
     private volatile boolean away;
+    private volatile long tokenSeconds;
     private FakeService vault;
     private TestMembers members;
     private Path file;
@@ -90,6 +94,12 @@ class DeviceAwayTest {
             return new FakeService.Answer(
                     200, "{\"data\":{\"signature\":\"vault:v1:" + base64(signature(request.body())) + "\"}}");
         }
+        if (request.path().endsWith("/lookup-self") && tokenSeconds > 0) {
+            return new FakeService.Answer(
+                    200,
+                    "{\"data\":{\"creation_ttl\":86400,\"expire_time\":\"2027-01-01T00:00:00Z\",\"renewable\":false,\"ttl\":"
+                            + tokenSeconds + "}}");
+        }
         return DENIED;
     }
 
@@ -113,13 +123,16 @@ class DeviceAwayTest {
     }
 
     private List<MemberFacts.Key> keys() {
+        return facts().keys();
+    }
+
+    private MemberFacts facts() {
         try (AdminClient client =
                 new AdminClient(members.configuration("a").admin().socket())) {
             return client.get("/api/status", ClusterReport.class)
                     .members()
                     .get(0)
-                    .facts()
-                    .keys();
+                    .facts();
         }
     }
 
@@ -142,6 +155,27 @@ class DeviceAwayTest {
 
         away = false;
         Awaitility.await().until(this::signs);
+    }
+
+    @Test
+    void tokenThatExpiresIsAProblemAndAMetric() throws Exception {
+        tokenSeconds = 3600;
+        members.start(List.of("a"));
+        assertThat(http("/api/status")).contains("\"token_expires\"");
+        assertThat(http("/metrics")).containsPattern("(?m)^raftkms_tokens_expiring 1");
+
+        tokenSeconds = 86_400;
+        members.stop("a");
+        members.start(List.of("a"));
+        assertThat(http("/api/status")).doesNotContain("token_expires");
+        assertThat(http("/metrics")).containsPattern("(?m)^raftkms_tokens_expiring 0");
+    }
+
+    private String http(String path) throws IOException {
+        URI uri = URI.create("http://" + facts().httpListen() + path);
+        try (InputStream answer = uri.toURL().openStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

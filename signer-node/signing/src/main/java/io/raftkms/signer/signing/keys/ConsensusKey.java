@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -41,6 +42,11 @@ public interface ConsensusKey extends AutoCloseable {
      */
     default CompletableFuture<Void> checkReachable(Duration deadline) {
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** Says when the token for the key's service expires, if that is near and the token cannot be renewed. */
+    default Optional<String> expiry() {
+        return Optional.empty();
     }
 
     /** Wipes the key if it is in memory, and fails the waiting requests. Idempotent. */

@@ -157,6 +157,11 @@ public final class VerifiedKey implements AutoCloseable {
         return key.traits();
     }
 
+    /** See {@link ConsensusKey#expiry}. */
+    public Optional<String> expiry() {
+        return key.expiry();
+    }
+
     /** Whether this is a threshold key. */
     public boolean isShared() {
         return key instanceof ThresholdKey;
