@@ -211,7 +211,8 @@ public final class AdminServer implements AutoCloseable {
                 .setHttp2ClearTextEnabled(false)
                 .setMaxInitialLineLength(MAX_LINE)
                 .setIdleTimeout(address.isDomainSocket() ? SOCKET_IDLE_SECONDS : IDLE_SECONDS);
-        HttpServer server = vertx.createHttpServer(options).requestHandler(router);
+        HttpServer server = vertx.createHttpServer(options)
+                .requestHandler(address.isDomainSocket() ? router : new LocalHostNames(address.host(), router));
         await(server.listen(address), START_SECONDS);
         servers.add(server);
         return server;
