@@ -3,16 +3,21 @@ package io.raftkms.signer.program;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Ends a start whose home or data directory may be on a volume that is not mounted yet.
+ * Ends a start whose home, data directory or key files may be on a volume that is not mounted yet.
  *
  * <p>A late volume cannot be told from a lost one, and need not be: the exit code only asks for another attempt, and no
  * attempt creates state. These checks write nothing, and passing them skips no other check. The process exits instead
@@ -24,15 +29,16 @@ final class MissingVolume {
 
     /** A file that is missing among other files has a wrong name or was deleted. The configuration's reader says so. */
     static void requireHome(Path configuration) {
-        Path home = configuration.getParent();
-        if (home == null || !Files.notExists(configuration)) {
-            return;
-        }
-        Path absent = Files.isSymbolicLink(configuration) ? configuration : home;
-        if (Files.notExists(absent) || hasNoFiles(absent)) {
-            throw new CommandException(
-                    MessageCode.VOLUME_MISSING, "Cannot read " + configuration + ": " + describe(absent) + ".");
-        }
+        whyLate(configuration).ifPresent(why -> {
+            throw new CommandException(MessageCode.VOLUME_MISSING, why);
+        });
+    }
+
+    private static Optional<String> whyLate(Path file) {
+        Path absent = Files.isSymbolicLink(file) ? file : file.getParent();
+        return absent != null && Files.notExists(file) && (Files.notExists(absent) || hasNoFiles(absent))
+                ? Optional.of("Cannot read " + file + ": " + describe(absent) + ".")
+                : Optional.empty();
     }
 
     /** A directory with only a part of a member's state is damaged. The start checks refuse it for safety. */
@@ -44,6 +50,32 @@ final class MissingVolume {
             throw new CommandException(
                     MessageCode.VOLUME_MISSING,
                     describe(root) + ". A member never starts without its data. Nothing was changed.");
+        }
+    }
+
+    /** For a start that lacks a key file. As in {@link #requireHome}, a file that is missing among others is not late. */
+    static void requireKeyFiles(Configuration configuration) {
+        List<Path> files = new ArrayList<>();
+        configuration.keyFiles().forEach(key -> {
+            files.add(key.path());
+            key.passphraseFile().ifPresent(files::add);
+        });
+        configuration.shareFiles().forEach(share -> {
+            files.add(share.path());
+            share.passphraseFile().ifPresent(files::add);
+        });
+        configuration.validators().stream()
+                .filter(node -> node.address() instanceof ValidatorAddress.Tcp)
+                .forEach(node -> files.add(node.secretKey()));
+        for (Path file : files) {
+            Optional<String> why = whyLate(file);
+            if (why.isPresent()) {
+                throw new CommandException(
+                        MessageCode.VOLUME_MISSING,
+                        why.get(),
+                        "If the file is on a volume that is not mounted, mount it. A service then starts by itself."
+                                + " Otherwise correct the path in " + configuration.file() + ", or create the file.");
+            }
         }
     }
 

@@ -125,6 +125,11 @@ public final class StartCommand extends BaseCommand {
                         List.of(new ConfiguredFiles(configuration, environment.clock()).withoutIdentity()));
             }
             throw e;
+        } catch (KeyFaultException e) {
+            if (e.fault() == MessageCode.KEY_MISSING || e.fault() == MessageCode.KEY_PASSPHRASE_MISSING) {
+                MissingVolume.requireKeyFiles(configuration);
+            }
+            throw e;
         } finally {
             if (!started) {
                 LogSetup.flush();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -77,6 +78,36 @@ class MissingVolumeTest {
 
         assertRetried("late/raftkms.toml");
         assertRetried("late/a/raftkms.toml");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keyOnAMissingVolumeIsRetried(Layout layout) throws IOException {
+        layout.create(directory.resolve("late"), directory.resolve("mnt"));
+
+        assertKeyIsRetried("path = \"" + directory.resolve("late/key") + "\"");
+    }
+
+    @Test
+    void passphraseOnAMissingVolumeIsRetried() throws IOException {
+        Path pass = Files.writeString(directory.resolve("pass"), "a long passphrase");
+        Files.setPosixFilePermissions(pass, PosixFilePermissions.fromString("rw-------"));
+        String encrypt = "softsign encrypt %1$s/cosmoshub-4-consensus.key %1$s/locked --passphrase-file %2$s"
+                .formatted(home.resolve("secrets"), pass);
+        assertThat(CommandRun.line(home, encrypt).exitCode()).isZero();
+
+        assertKeyIsRetried("path = \"secrets/locked\"\npassphrase_file = \"" + directory.resolve("late/pass") + "\"");
+    }
+
+    private void assertKeyIsRetried(String settings) throws IOException {
+        Files.move(directory.resolve("volume"), home.resolve("data"));
+        Path file = home.resolve("raftkms.toml");
+        Files.writeString(file, Files.readString(file).replaceFirst("(?m)^path = .*consensus.key.*", settings));
+
+        CommandRun run = CommandRun.in(directory, "start", "-c", "home/raftkms.toml");
+
+        assertThat(run.err()).contains("RK-1406 ", directory.resolve("late").toString());
+        assertThat(run.exitCode()).isEqualTo(14);
     }
 
     @Test

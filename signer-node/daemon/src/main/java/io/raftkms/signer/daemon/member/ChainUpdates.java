@@ -15,6 +15,8 @@ import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.ValidatorLinks;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +55,8 @@ final class ChainUpdates implements AutoCloseable {
     private final ScheduledExecutorService ticks;
     private boolean closed;
     private Set<String> yielded = Set.of();
+    /** The key files and passphrase files that existed when a missing key was last tried. */
+    private Set<Path> keyFiles = Set.of();
 
     /** Starts {@link #check}, which only a member with a defined chain needs. Null before the start and after its use. */
     private Runnable startCheck;
@@ -99,6 +103,17 @@ final class ChainUpdates implements AutoCloseable {
         if (!takenOver(defined).equals(now.dialled())
                 || !yielding(definitions.accepted().chains()).equals(yielded)) {
             update(false);
+        }
+        // A member starts without a pushed key whose file or passphrase is on a volume that is mounted late.
+        if (now.definedKeys().values().stream().anyMatch(key -> key.key().isEmpty())) {
+            Set<Path> present = keys.inventory().inventory().files().stream()
+                    .flatMap(file -> Stream.concat(Stream.of(file.path()), file.passphraseFile().stream()))
+                    .filter(Files::exists)
+                    .collect(Collectors.toSet());
+            if (!present.equals(keyFiles)) {
+                keyFiles = present;
+                update(true);
+            }
         }
     }
 

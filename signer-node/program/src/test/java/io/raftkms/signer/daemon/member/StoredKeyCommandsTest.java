@@ -165,6 +165,32 @@ class StoredKeyCommandsTest {
         awaitUsable(shared.id());
     }
 
+    @Test
+    void passphraseThatAppearsAfterTheStartOpensThePushedKeys() throws Exception {
+        Path volume = Files.createDirectory(directory.resolve("volume"));
+        Path passphrase = Files.writeString(volume.resolve("pass"), "open sesame\n");
+        Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
+        scene.stop("b");
+        Files.writeString(
+                scene.file("b"),
+                Files.readString(scene.file("b")) + "\n[pushed_keys]\npassphrase_file = \"" + passphrase + "\"\n");
+        scene.start();
+        StatusScene.soon().until(() -> a.status().answering().size() == ALL.size());
+        List<ChainDefinition> chains = List.of(add("whole", null), add("shared", 2));
+        scene.stop("b");
+        Path unmounted = Files.move(volume, directory.resolve("unmounted"));
+        scene.start();
+        assertThat(scene.report("b").answering())
+                .filteredOn(member -> member.name().equals("b"))
+                .singleElement()
+                .matches(b ->
+                        b.facts().keys().stream().noneMatch(key -> key.chainId().equals("whole")));
+
+        Files.move(unmounted, volume);
+
+        chains.forEach(chain -> awaitUsable(chain.id()));
+    }
+
     private ChainDefinition add(String id, Integer threshold) throws IOException {
         scene.works("softsign keygen " + id);
         Path file = directory.resolve(id);
