@@ -129,6 +129,14 @@ public final class KeyTable {
         return key.spare() >= 0 && isLive(member) && !key.fitting().contains(member);
     }
 
+    /** The members that got a share, by the records of the present holders. Empty if none of them keeps a record. */
+    public List<String> recipients(FittingShares key) {
+        return of(key.publicKey()).entrySet().stream()
+                .filter(holder -> key.fitting().contains(holder.getKey()))
+                .flatMap(holder -> holder.getValue().recipients().stream())
+                .toList();
+    }
+
     /** Whether the member has any share of the key. A share file is empty until a repair fills it. */
     boolean hasShare(String member, String publicKey) {
         return where(of(publicKey), share -> share.index() > 0).contains(member);

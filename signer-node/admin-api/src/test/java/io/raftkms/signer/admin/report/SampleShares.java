@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The status of a cluster with one threshold key, as its leader a shows it. */
 public final class SampleShares {
@@ -26,7 +27,8 @@ public final class SampleShares {
      * @param members such as {@code a b:old,fra c:down}. A member without traits has a share that fits. The traits are those
      *     in {@link #NOT_FITTING}, {@code deaf} (hears no leader), {@code unfinished}, {@code former} (the share of the
      *     removed member x still fits), {@code refreshed}, {@code released} (an older program), the site {@code fra}, and
-     *     {@code sealed} for the key. With {@code !c}, the member cannot call c over Raft
+     *     {@code sealed} for the key. With {@code !c}, the member cannot call c over Raft. A member that is {@code down} got a
+     *     share unless it is {@code empty} too, and so did c if it is no member any more
      */
     public static ClusterReport of(int threshold, String members) {
         Map<String, List<String>> traits = new LinkedHashMap<>();
@@ -37,6 +39,12 @@ public final class SampleShares {
         List<String> fitting = traits.keySet().stream()
                 .filter(name -> Collections.disjoint(traits.get(name), NOT_FITTING))
                 .toList();
+        List<String> recipients = Stream.concat(traits.keySet().stream(), Stream.of("c"))
+                .filter(name -> fitting.contains(name)
+                        || !traits.containsKey(name)
+                        || (traits.get(name).contains("down")
+                                && !traits.get(name).contains("empty")))
+                .toList();
         KeyReport key = new KeyReportBuilder("chain-1", "ed25519", KEY, "A6F4BC32")
                 .enrolment("new chain")
                 .mark(new LedgerReport.Mark(7, 0, "precommit"))
@@ -45,13 +53,14 @@ public final class SampleShares {
                 .guesses(null)
                 .build();
         List<ClusterReport.Member> all = traits.keySet().stream()
-                .map(name -> member(name, traits.get(name), threshold, fitting))
+                .map(name -> member(name, traits.get(name), threshold, fitting, recipients))
                 .toList();
         return new ClusterReport(
                 true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of(), null, null);
     }
 
-    private static ClusterReport.Member member(String name, List<String> is, int threshold, List<String> fitting) {
+    private static ClusterReport.Member member(
+            String name, List<String> is, int threshold, List<String> fitting, List<String> recipients) {
         boolean keyless = is.contains("witness") || is.contains("listener");
         ShareFacts share = new ShareFacts(
                 KEY,
@@ -60,7 +69,10 @@ public final class SampleShares {
                 is.contains("old") ? 1 : is.contains("refreshed") ? 3 : 2,
                 is.contains("empty") ? List.of() : is.contains("old") ? List.of(name) : fitting,
                 is.contains("unfinished"),
-                is.contains("former") ? List.of("x") : List.of());
+                is.contains("former") ? List.of("x") : List.of(),
+                false,
+                null,
+                is.contains("released") ? null : recipients);
         MemberPlace place = new MemberPlace(
                 false,
                 57,

@@ -106,6 +106,11 @@ class JoinPlanTest {
             w d=d | 2 | a b c e w:witness          | found   | add
             w e=e | 3 | a b c d w:witness          | found   | wait GROUP_CHANGE_FAILED: cluster add e=e
             w e=e | 3 | a b c d w:empty            | found   | wait GROUP_CHANGE_FAILED: cluster add e=e
+            w e=e | 3 | a b c d w:down,empty       | found   | wait GROUP_CHANGE_FAILED: cluster add e=e
+            x e=e | 3 | a b c d e:empty            | sent    | wait GROUP_CHANGE_FAILED: cluster add e=e
+            e=e   | 3 | a b c d e:empty w:down,empty | sent  | 3 of a,b,c,d: reshare --threshold 4 --holders a,b,c,d,e
+            c f=f | 3 | a b c:down d e             | found   | add
+            c e=e | 3 | a b c:down d               | found   | add
             d=d   | 2 | a b c d:empty              | sent    | 2 of a,b,c: repair d
             e=e   | 3 | a b c d e:empty            | sent    | 3 of a,b,c,d: reshare --threshold 4 --holders a,b,c,d,e
             e=e   | 3 | a b c:down d               | found   | wait GROUP_NO_ANSWER: cluster replace c e=e

@@ -253,7 +253,6 @@ final class JoinRun {
             advice.add("\n  on " + holder + ": ");
             advice.add(consent.command(goal.name()).onMember(holder));
         }
-        advice.add(new JoinShares(goal, report).warning());
         return Failure.of(
                 MessageCode.SHARES_NOT_RENEWED,
                 goal.name() + " gets its key shares when " + so.missing()

@@ -60,15 +60,19 @@ final class JoinShares {
         String why = "with one more holder, key " + key.address()
                 + " needs a higher threshold to stay protected against a compromised leader";
         if (goal.old().isPresent()) {
-            return report.members().stream()
-                    .filter(one -> goal.replaces(one.name()) && !holders(key).contains(one.name()))
-                    .findFirst()
-                    .map(keyless -> Failure.of(
+            String old = goal.old().get();
+            boolean isMember = report.members().stream().anyMatch(one -> goal.replaces(one.name()));
+            boolean hadShare = isMember
+                    ? holders(key).contains(old)
+                    : table.recipients(key).contains(old);
+            return hadShare
+                    ? Optional.empty()
+                    : Optional.of(Failure.of(
                             MessageCode.GROUP_CHANGE_FAILED,
-                            keyless.name() + " holds no share, and " + why,
+                            "no holder knows of a share of " + old + ", and " + why,
                             Advice.of(
-                                    "Add the new member with this command, and remove " + keyless.name()
-                                            + " afterward: ",
+                                    "Add the new member with this command"
+                                            + (isMember ? ", and remove " + old + " afterward: " : ": "),
                                     goal.replacing(Optional.empty()).command())));
         }
         return holders(key).stream()
@@ -80,27 +84,6 @@ final class JoinShares {
                         Advice.of(
                                 "Start " + silent + ", and repeat this command. If " + silent + " is lost, run: ",
                                 goal.replacing(Optional.of(silent)).command())));
-    }
-
-    /**
-     * What the holders must know before they consent to a replacement that ends a key's protection. That is right for 3
-     * of 5. But the status looks the same for 3 of 4, if the old member was silent and had no share, or was mistyped.
-     */
-    Advice warning() {
-        if (goal.old().isEmpty() || report.members().stream().anyMatch(one -> goal.replaces(one.name()))) {
-            return Advice.NONE;
-        }
-        return waiting.stream()
-                .filter(key -> higherThreshold(key).isPresent())
-                .findFirst()
-                .map(key -> Advice.of(
-                        "\nWARNING: consent only if " + goal.old().get() + " had a share. Key " + key.address()
-                                + " will have " + key.threshold() + " of "
-                                + (holders(key).size() + 1)
-                                + " shares, which does not protect against a compromised leader. To raise the"
-                                + " threshold instead, run: ",
-                        goal.replacing(Optional.empty()).command().asOptional()))
-                .orElse(Advice.NONE);
     }
 
     /** The next consent; empty if the new member has all its shares. Higher thresholds come before repairs. */
@@ -148,12 +131,16 @@ final class JoinShares {
         return Optional.of(needed).filter(any -> protectedNow && needed > key.threshold() && leavesSpare);
     }
 
-    /** The other members that have a share, or may have one because they do not answer. */
+    /** The other members that have a share, or that got one and do not answer. Without records, the careful guess counts. */
     private List<String> holders(FittingShares key) {
+        List<String> recipients = table.recipients(key);
         return report.members().stream()
                 .filter(Member::holdsKeys)
                 .map(Member::name)
                 .filter(name -> !name.equals(goal.name()) && !table.lacksShare(name, key))
+                .filter(name -> key.fitting().contains(name)
+                        || recipients.contains(name)
+                        || (recipients.isEmpty() && !goal.replaces(name)))
                 .toList();
     }
 

@@ -74,6 +74,9 @@ final class Partners {
         /** Counts the events after which the partner may have lost its nonces. */
         long lapses;
 
+        /** When it last replied; for a member that never did, when this process first heard of it. */
+        long heardNanos;
+
         long roundTripNanos;
         /** Why the partner refused the last question about its holding; empty if it did not. */
         String refusal = "";
@@ -145,6 +148,7 @@ final class Partners {
         partner.holding = holding.equals(partner.holding) ? partner.holding : holding;
         partner.trouble = "";
         partner.silent = false;
+        partner.heardNanos = nanoTime.getAsLong();
     }
 
     /** Records a member's answer to the question what it holds. */
@@ -236,6 +240,11 @@ final class Partners {
         return of(other).trouble;
     }
 
+    /** How long a member has not replied. It may have been removed since. */
+    synchronized Duration silence(MemberId other) {
+        return Duration.ofNanos(nanoTime.getAsLong() - of(other).heardNanos);
+    }
+
     synchronized long roundTripNanos(MemberId other) {
         return of(other).roundTripNanos;
     }
@@ -259,6 +268,10 @@ final class Partners {
     }
 
     private Partner of(MemberId other) {
-        return partners.computeIfAbsent(other, any -> new Partner());
+        return partners.computeIfAbsent(other, any -> {
+            Partner partner = new Partner();
+            partner.heardNanos = nanoTime.getAsLong();
+            return partner;
+        });
     }
 }

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -47,7 +48,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Coordinates a {@link Resharing} of one key. It runs on the operator's command, or automatically to finish a failed
- * attempt or to invalidate the share of a removed member. Safety does not depend on this class.
+ * attempt or to invalidate the share of a removed member. Apart from the checks before this member's own consent,
+ * safety does not depend on this class.
  *
  * <p>All futures fail with {@link ShareRefusal}.
  */
@@ -56,6 +58,13 @@ final class ReshareCoordinator {
 
     /** Each member waits this much longer than the previous member, so that automatic refreshes do not collide. */
     private static final Duration STAGGER = Duration.ofMillis(1500);
+
+    /**
+     * How long an old holder must have been silent before a newcomer gets a share. Until the nonces of its last
+     * signature shares expire, an intruder on the leader could complete one vote with the old shares, and a conflicting
+     * vote with the new shares. A removed member exits at its next hello, for which this adds a margin.
+     */
+    static final Duration DEPARTURE = ShareGiving.NONCE_LIFE.plusSeconds(5);
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(3);
     static final Duration LAST_RETRY = Duration.ofMinutes(2);
@@ -125,7 +134,7 @@ final class ReshareCoordinator {
 
     /** Consents to giving a member a key share, and creates the share if enough holders have consented. */
     CompletableFuture<Reshared> repair(ShareKeyFile file, String name) {
-        return command(file, survey -> {
+        return afterDepartures(file, survey -> {
             ShareRefusal.unless(!name.equals(self.name()), "run this command on other members, not on " + name);
             MemberId newcomer = named(name);
             Terms terms = survey.repair(newcomer);
@@ -148,7 +157,7 @@ final class ReshareCoordinator {
      * Consents to a threshold and a set of holders, and creates their shares if enough current holders have consented.
      */
     CompletableFuture<Reshared> reshare(ShareKeyFile file, int threshold, List<String> names) {
-        return command(file, survey -> {
+        return afterDepartures(file, survey -> {
             Set<MemberId> holders = names.stream().map(this::named).collect(Collectors.toSet());
             context.member()
                     .leadership()
@@ -161,12 +170,50 @@ final class ReshareCoordinator {
                     });
             Terms terms = survey.reshare(threshold, holders);
             KeyShare own = survey.base().own();
+            requireNoExchange(survey.base(), terms);
             boolean asWanted = own.threshold() == threshold
                     && holders.contains(self)
                     && terms.getNewcomersCount() == 0
                     && survey.roster(own).getReceiversList().stream().allMatch(terms::containsHolders)
                     && isSettled(survey, terms);
             return asWanted ? unchanged(survey, terms) : consentAndRun(survey, terms, Plan.Purpose.RESHARE);
+        });
+    }
+
+    /** A holder that is left out keeps its share, so beside a newcomer, 3 of 4 would have five holders. */
+    private void requireNoExchange(Circle base, Terms terms) {
+        List<MemberId> receivers = receivers(terms);
+        List<MemberId> leftOut = Stream.concat(Stream.of(self), base.others().keySet().stream())
+                .filter(holder -> !receivers.contains(holder))
+                .toList();
+        boolean isHigh = base.own().threshold() > 2
+                && 2 * base.own().threshold() > base.others().size() + 2
+                && 2 * terms.getThreshold() > receivers.size() + 1;
+        ShareRefusal.unless(
+                !isHigh || leftOut.isEmpty() || terms.getNewcomersCount() == 0,
+                "the old share of " + String.join(", ", names(leftOut)) + " would sign beside the new shares, which"
+                        + " would let a compromised leader double-sign; use " + Remedy.named("cluster replace")
+                        + " instead");
+    }
+
+    /** As {@link #command}, after {@link #DEPARTURE}. A threshold of 2 has no protection that a wait could keep. */
+    private CompletableFuture<Reshared> afterDepartures(ShareKeyFile file, Function<ShareSurvey, Reshared> work) {
+        return command(file, survey -> {
+            Duration silence = survey.own().stream()
+                    .filter(share -> share.threshold() > 2)
+                    .flatMap(share -> survey.roster(share).getReceiversList().stream())
+                    .map(MemberId::parse)
+                    .filter(holder -> survey.answer(holder).isEmpty())
+                    .map(partners::silence)
+                    .min(Duration::compareTo)
+                    .orElse(DEPARTURE);
+            if (silence.compareTo(DEPARTURE) >= 0) {
+                return work.apply(survey);
+            }
+            Executor later =
+                    CompletableFuture.delayedExecutor(DEPARTURE.minus(silence).toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture.runAsync(() -> {}, later).join();
+            return work.apply(resharing.survey(file, Function.identity()).join());
         });
     }
 

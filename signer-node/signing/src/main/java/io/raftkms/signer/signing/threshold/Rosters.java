@@ -64,6 +64,22 @@ final class Rosters {
     }
 
     /**
+     * The names of the other members that received this share's generation. A member that received an earlier generation
+     * counts too if it has missed this generation, or was removed.
+     */
+    List<String> recipients(KeyShare share, ClusterMember member) {
+        Roster own = of(share).orElseGet(Roster::getDefaultInstance);
+        return Objects.requireNonNullElse(rosters, List.<Roster>of()).stream()
+                .flatMap(roster -> roster.getReceiversList().stream())
+                .filter(id -> own.getReceiversList().contains(id)
+                        || own.getAbsentList().contains(id)
+                        || !member.group().isVoterWithKeys(MemberId.parse(id)))
+                .map(id -> MemberId.parse(id).name())
+                .distinct()
+                .toList();
+    }
+
+    /**
      * Adds the members that prove that they hold a matching share. For a share created by a split, every member is
      * included unless it has reported that it lacks the generation.
      */

@@ -39,6 +39,8 @@ public final class ShareStatus {
      * @param unsaved whether a restart would lose this member's share, because its file is missing or was replaced
      * @param verifiedThreshold the threshold derived from the members' public shares; 0 if they and this member's share
      *     do not combine to form the key; null if the member has no share, or runs a release without this check
+     * @param recipients names of the other members that got a share, even if they are unreachable or removed; empty if
+     *     that is unknown
      */
     public record ShareFacts(
             String publicKey,
@@ -49,7 +51,8 @@ public final class ShareStatus {
             boolean unfinished,
             List<String> formerHolders,
             boolean unsaved,
-            Integer verifiedThreshold) {
+            Integer verifiedThreshold,
+            List<String> recipients) {
         /** Creates facts without a verified threshold. */
         public ShareFacts(
                 String publicKey,
@@ -59,12 +62,13 @@ public final class ShareStatus {
                 List<String> fitting,
                 boolean unfinished,
                 List<String> formerHolders) {
-            this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, false, null);
+            this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, false, null, List.of());
         }
 
-        /** An older member reports no former holders. */
+        /** An older member reports no former holders and no recipients. */
         public ShareFacts {
             formerHolders = formerHolders == null ? List.of() : List.copyOf(formerHolders);
+            recipients = recipients == null ? List.of() : List.copyOf(recipients);
         }
     }
 
@@ -123,7 +127,8 @@ public final class ShareStatus {
                                 ? List.of()
                                 : rostersOf.apply(file).formerHolders(file.shares(), member),
                         fileWatch.problem(file).isPresent(),
-                        thresholds.verified(circle.own(), partners)))
+                        thresholds.verified(circle.own(), partners),
+                        rostersOf.apply(file).recipients(circle.own(), member)))
                 .max(Comparator.comparing(one -> one.fitting.size() - one.threshold))
                 .orElseGet(() ->
                         new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of(), false, List.of()));

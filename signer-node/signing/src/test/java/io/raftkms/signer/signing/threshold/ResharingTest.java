@@ -373,6 +373,47 @@ class ResharingTest {
     }
 
     @Test
+    void consentWaitsUntilTheNoncesOfARemovedHolderHaveExpired() throws Exception {
+        members.add("e");
+        long lastHeard = System.nanoTime();
+        operator.check(NAMES);
+        members.remove("d");
+        Duration passed = ReshareCoordinator.DEPARTURE.minusSeconds(3);
+        members.pass(passed);
+
+        operator.repair("e", "a");
+
+        assertThat(passed.plusNanos(System.nanoTime() - lastHeard))
+                .isGreaterThanOrEqualTo(ReshareCoordinator.DEPARTURE);
+        assertThat(repair("e").holders()).containsOnlyKeys("a", "b", "c", "e");
+        assertSigns("a");
+    }
+
+    @Test
+    void runningHolderIsNotExchangedForANewcomer() throws Exception {
+        members.add("e");
+
+        assertThatThrownBy(() -> operator.reshare(3, List.of("a", "b", "c", "e"), "a"))
+                .hasMessageContaining("cluster replace");
+
+        assertThat(members.get("a").audit).doesNotContain("consented");
+    }
+
+    @Test
+    void holdersRememberWhoGotAShare() throws Exception {
+        members.add("e");
+        members.add("f");
+        operator.check(members.names());
+        repair("e");
+        members.remove("d");
+        operator.waitAWhile(members.names());
+
+        assertThat(operator.generations("a")).containsExactly(3L);
+        assertThat(members.get("a").keys.status().facts().get(0).recipients())
+                .containsExactlyInAnyOrder("b", "c", "d", "e");
+    }
+
+    @Test
     void onlyAsManyHoldersAsTheThresholdNeedConsentForNewShares() throws Exception {
         operator.check(NAMES);
         members.remove("d");
