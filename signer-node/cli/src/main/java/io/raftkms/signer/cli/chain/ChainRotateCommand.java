@@ -79,9 +79,15 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
 
     @Option(
             names = "--cancel",
-            description = "Cancel a pending key rotation. Use this option only if you have not sent the"
-                    + " rotation transaction. No key file is deleted.")
+            description = "Cancel a pending key rotation. The command watches four blocks, and refuses if the"
+                    + " chain changes the key. No key file is deleted.")
     private boolean cancel;
+
+    @Option(
+            names = "--ignore-rpc",
+            description =
+                    "With --cancel: do not check the chain. If the transaction was sent, the validator misses every block.")
+    private boolean ignoreRpc;
 
     /** Null unless the chain still needs the mark of an earlier cluster. */
     private Remedy nextStep;
@@ -102,6 +108,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
                 "--backup and --no-backup are only for a key that this command generates");
         key.checkThreshold();
         require(!whole || key.threshold() == null, "give --whole or --threshold, not both");
+        require(!ignoreRpc || cancel, "--ignore-rpc needs --cancel");
         require(!neverSigned || key.isGiven(), "--never-signed needs --key or --public-key");
         require(
                 !cancel || !(key.isGiven() || whole || key.threshold() != null),
@@ -114,14 +121,17 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
         ChainRotation.Request request = new ChainRotation.Request(
                 id, key, whole, new KeyBackup(run, id, backup, passphraseFile, this::requireNoBackup));
         return cancel
-                ? ChainRotation.cancel(run, request, this::requireNotSent)
+                ? ChainRotation.cancel(run, request, ignoreRpc, this::requireNotSent)
                 : ChainRotation.prepare(run, request, this::requireNeverSigned, next -> nextStep = next);
     }
 
     private void requireNotSent() {
         if (!key.yes()) {
             new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
-                    .require("not sent", "Type \"not sent\" to cancel the rotation: ", "\"not sent\"");
+                    .require(
+                            "not sent",
+                            "Type \"not sent\" if nobody has sent or will send the transaction, to cancel the rotation: ",
+                            "\"not sent\"");
         }
     }
 
@@ -177,7 +187,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
             case ChainRotation.CANCELLED -> {
                 out.println("The rotation of " + id + " to key " + result.address() + (dryRun() ? " would be" : " is")
                         + " canceled. No key file is deleted.");
-                out.println("If the transaction was sent after all, run this immediately:");
+                out.println("If somebody sends the transaction after all, run this immediately:");
                 out.println("  " + result.undo());
             }
             default -> out.println("No rotation of " + id + " is pending.");

@@ -110,9 +110,9 @@ public final class ChainRotation {
         }
     }
 
-    /** @param confirmNotSent fails unless the operator confirms that the transaction was not sent */
-    public static Result cancel(CommandRun run, Request request, Runnable confirmNotSent) {
-        return new ChainRotation(run, request).cancel(confirmNotSent);
+    /** @param confirmNotSent fails unless the operator confirms that nobody will send the transaction */
+    public static Result cancel(CommandRun run, Request request, boolean ignoreRpc, Runnable confirmNotSent) {
+        return new ChainRotation(run, request).cancel(ignoreRpc, confirmNotSent);
     }
 
     private Result prepare(Runnable confirmNeverSigned, Consumer<Remedy> notReturned) {
@@ -248,17 +248,18 @@ public final class ChainRotation {
         return result(SWITCHED, after, null, null);
     }
 
-    private Result cancel(Runnable confirmNotSent) {
+    private Result cancel(boolean ignoreRpc, Runnable confirmNotSent) {
         if (chain.next() == null) {
             return new Result(run.dryRun(), id, NONE, null, null, null, null, null, null, null, null);
         }
         ChainDefinition wanted = new ChainDraft(chain).next(null).definition();
         cluster.check(chain, wanted);
-        run.say(
-                "warning: cancel only if the transaction was not sent and never will be. Otherwise the chain changes to a key"
-                        + " that the cluster does not sign with, and the validator misses every block.");
         if (!run.dryRun()) {
             confirmNotSent.run();
+        }
+        if (!ignoreRpc) {
+            run.say("Checking that " + id + " keeps the present key.");
+            checks.requireNotSwitching(run.environment().clock(), run::say);
         }
         cluster.define(chain, wanted);
         NextKey next = known.keys().applyTo(chain).next();

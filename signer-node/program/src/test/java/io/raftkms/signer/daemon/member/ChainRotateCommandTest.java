@@ -20,7 +20,9 @@ import io.raftkms.signer.marks.rpc.FakeNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ChainRotateCommandTest {
     private static final String ROTATE = "chain rotate " + CHAIN + " --yes";
+
+    private long height;
 
     @TempDir
     private Path directory;
@@ -63,6 +67,51 @@ class ChainRotateCommandTest {
                         .formatted(directory)))
                 .contains(PublicKeyText.cosmosJson(next().publicKey()));
         switched(old);
+    }
+
+    @Test
+    void onlyAChainThatKeepsItsKeyLetsARotationBeCancelled() throws Exception {
+        scene = new StatusScene(directory, 3, "").start();
+        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        works("a", "chain adopt --yes");
+        works("a", "chain take-over " + CHAIN + " --new-chain --no-wait");
+        String old = address(definition().key());
+        rpc = new FakeNode(CHAIN, old);
+        rpc.makes(0);
+        works("a", "chain set " + CHAIN + " --rpc " + rpc.uri());
+        works("a", ROTATE + " --no-backup");
+
+        rpc.fail();
+        refused("a", ROTATE + " --cancel", "RK-2530", "--ignore-rpc");
+        rpc.recover();
+        rpc.validators(Map.of(FakeNode.OTHER, 1L));
+        refused("a", ROTATE + " --cancel", "RK-2530", "neither key");
+        assertThat(definition().next()).isNotNull();
+
+        rpc.validators(Map.of(old, 1L, FakeNode.OTHER, 9L));
+        assertThat(cancelWhileBlocksFollow(FakeNode.FIRST).exitCode()).isZero();
+        assertThat(definition().next()).isNull();
+
+        // The transaction is still on its way, so the first sets that the command reads have the old key.
+        works("a", ROTATE + " --no-backup");
+        String next = address(next());
+        long now = height;
+        rpc.validatorsFrom(now + 5, Map.of(next, 1L, FakeNode.OTHER, 9L));
+        Run tooLate = cancelWhileBlocksFollow(now);
+        assertThat(tooLate.err()).contains("RK-2530", "new key " + next);
+        assertThat(tooLate.exitCode()).isEqualTo(22);
+        soon().until(() -> address(definition().key()).equals(next));
+    }
+
+    private Run cancelWhileBlocksFollow(long newest) {
+        height = newest;
+        CompletableFuture<Run> cancel = CompletableFuture.supplyAsync(
+                () -> on("a", ROTATE + " --cancel"), task -> new Thread(task, "cancel").start());
+        soon().pollInterval(Duration.ofSeconds(1)).until(() -> {
+            rpc.isAt(++height);
+            return cancel.isDone();
+        });
+        return cancel.join();
     }
 
     private void refusedUntilTheChainSignsWithRpc() throws Exception {
@@ -141,8 +190,8 @@ class ChainRotateCommandTest {
     }
 
     private void cancelledAndTakenUpAgain(ChainDefinition pending) {
-        refused("a", "chain rotate --cancel " + CHAIN, "only if the transaction was not sent");
-        String undo = works("a", ROTATE + " --cancel")
+        refused("a", "chain rotate --cancel " + CHAIN, "--yes");
+        String undo = works("a", ROTATE + " --cancel --ignore-rpc")
                 .out()
                 .lines()
                 .filter(line -> line.contains("raftkms chain rotate"))
@@ -158,7 +207,7 @@ class ChainRotateCommandTest {
         scene.works(undo);
 
         assertThat(definition()).isEqualTo(pending);
-        works("a", ROTATE + " --cancel");
+        works("a", ROTATE + " --cancel --ignore-rpc");
     }
 
     private void switched(String old) throws Exception {
