@@ -4,14 +4,18 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.cli.sudo.ReadsAsCaller;
 import io.raftkms.signer.operator.doctor.Doctor;
 import io.raftkms.signer.operator.doctor.Finding;
 import io.raftkms.signer.operator.doctor.FindingLevel;
+import io.raftkms.signer.operator.doctor.NodeKeyFiles;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,7 +31,7 @@ import picocli.CommandLine.Mixin;
                     + " would interrupt signing for several seconds.",
             "If you pass a relay.toml, the command checks the relay's files and links. It also checks"
                     + " that each member accepts the relay. It fails if a chain has no connected node, or if the relay has run"
-                    + " before and is now stopped."
+                    + " before and is now stopped. With sudo, it also fails if a running node still has the validator's key file."
         },
         exitCodeList = {
             ExitHelp.OK + "no check failed",
@@ -35,20 +39,27 @@ import picocli.CommandLine.Mixin;
             ExitHelp.FOUND + "a check failed",
             "10-24, 32:a check found an error; the code has the same meaning as for `start` and the other commands"
         })
-public final class DoctorCommand extends BaseCommand {
+public final class DoctorCommand extends BaseCommand implements ReadsAsCaller {
     @Mixin
     private ConfigurationOption config;
 
     @Mixin
     private ResultOption result;
 
+    private NodeKeyFiles nodeKeys = new NodeKeyFiles(Map.of());
+
     DoctorCommand(Environment environment) {
         super(environment);
     }
 
     @Override
+    public void readAsCaller() {
+        nodeKeys = NodeKeyFiles.find(Path.of("/proc"));
+    }
+
+    @Override
     public Integer call() {
-        Doctor.Report report = new Doctor(environment, err()).examine(config.given(), config::configuration);
+        Doctor.Report report = new Doctor(environment, err()).examine(config.given(), config::configuration, nodeKeys);
         result.print(report, out -> print(report.findings(), out));
         return report.worst().code();
     }

@@ -61,6 +61,9 @@ public final class Sudo {
                             .with(PathRole.INPUT)
                             .forEach(input -> Descriptors.requireOpen(input, command.getCommandSpec()));
                 }
+                if (command.getCommand() instanceof ReadsAsCaller reader) {
+                    reader.readAsCaller();
+                }
                 boolean changed = Account.isRoot() && becomeOwner(command, arguments);
                 if (changed || isServiceUserUnderSudo()) {
                     prefixAdvice(command, commands);

@@ -15,6 +15,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.definitions.DefinedChains;
+import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.doctor.FileChecks.DataDirectoryCheck;
@@ -65,13 +66,14 @@ public record Doctor(Environment environment, PrintWriter err) {
      * @param given the value of {@code -c}, which may name a relay
      * @param ofMember reads the member's configuration
      */
-    public Report examine(Optional<Path> given, Supplier<Configuration> ofMember) {
+    public Report examine(Optional<Path> given, Supplier<Configuration> ofMember, NodeKeyFiles nodeKeys) {
         List<Finding> findings = new ArrayList<>();
         Configuration configuration;
         try {
             Optional<RelayConfiguration> relay = RelayFiles.meantBy(given, environment);
             if (relay.isPresent()) {
                 findings.addAll(RelayChecks.of(relay.get(), environment.clock()));
+                findings.addAll(nodeKeys.findings(SavedChains.of(relay.get()).read()));
                 findings.add(new ClockCheck(SystemProgram::output).finding());
                 return new Report(findings, null);
             }
