@@ -562,8 +562,9 @@ public enum MessageCode implements ProblemCode {
             1406,
             ExitCode.ENVIRONMENT,
             "Home or data missing",
-            "The member's home or its data directory is missing, is empty, or is a link whose target does not exist."
-                    + " `raftkms start` creates neither, because a member that lost its data must not rejoin with"
+            "The member's home, its data directory or the directory of a key file is missing, is empty, or is a"
+                    + " link whose target does not exist."
+                    + " `raftkms start` creates none of them, because a member that lost its data must not rejoin with"
                     + " empty state.",
             "If the member's own volume is not mounted, mount it. A service then starts by itself, so never mount a"
                     + " backup or a snapshot, and stop the service before you move files there. If the path is wrong, correct"
@@ -1451,6 +1452,14 @@ public enum MessageCode implements ProblemCode {
             "If logrotate or a clean-up job has removed a file, put it back, and exclude data/audit from that job."
                     + " Otherwise keep the files unchanged, and compare them with the audit logs of the other members. Check"
                     + " who had access to the files."),
+    AUDIT_END_UNVERIFIED(
+            2803,
+            ExitCode.FOUND,
+            "End of audit log not verified",
+            "The lines that are present fit together, but nothing shows that the log is complete. Its last lines"
+                    + " may have been removed or rewritten.",
+            "Copy data/audit.anchor together with data/audit, and keep both in one directory. If the anchor file is"
+                    + " elsewhere, give it with --anchor. If you have saved the head of the last line, give it with --head."),
     DATA_DAMAGED(
             2802,
             ExitCode.STATE,

@@ -24,6 +24,8 @@ public enum ProblemKind implements ProblemCode {
     CONFIGURATION,
     UPGRADE_UNFINISHED,
     STRAY_KEY,
+    /** The token for a key service expires soon, and the member cannot renew it. */
+    TOKEN_EXPIRES,
     /** A file of the audit log was deleted, renamed or changed. */
     AUDIT_LOST,
     /** At a start, the audit log could not be compared with its anchor. */

@@ -190,6 +190,10 @@ public enum MetricFamily {
             "chain",
             "address"),
     KEY_SEALED(MetricType.GAUGE, "raftkms_key_sealed", "1 if the key is sealed", "chain", "address"),
+    TOKENS_EXPIRING(
+            MetricType.GAUGE,
+            "raftkms_tokens_expiring",
+            "Number of this member's keys whose Vault token expires soon or has expired, and could not be renewed"),
     SHARES_THRESHOLD(
             MetricType.GAUGE,
             "raftkms_shares_threshold",
