@@ -130,9 +130,11 @@ public final class Assessment {
                 .orElse(OptionalLong.empty());
     }
 
-    /** How many nodes of a chain are down or behind while another one signs. */
+    /** How many nodes of a chain are down, behind or voting badly while another one signs. */
     public int unfitStandbys(String chainId) {
-        return judge(chainId).map(judge -> judge.unfitStandbys().size()).orElse(0);
+        return judge(chainId)
+                .map(judge -> judge.unfitStandbys().size() + judge.yieldingNodes())
+                .orElse(0);
     }
 
     /** Whether the leader cannot read a chain, or only from the node that stands in for its RPC addresses. */

@@ -121,6 +121,11 @@ final class ChainJudge {
         return unfit.get(() -> new StandbyNodes(chain).unfit(report));
     }
 
+    /** How many nodes the leader has found to vote worse than another node. */
+    int yieldingNodes() {
+        return (int) ofLeader(ProblemKind.STANDBY_UNFIT).count();
+    }
+
     /** Why votes that the node asks for are refused or left unanswered, and would be so again. */
     Stream<Problem> lostVotes() {
         return Stream.concat(networks.find().stream(), requests.find().stream())

@@ -121,10 +121,17 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
     }
 
     boolean signedOnThisConnection() {
+        return isOfThisConnection(signedMs());
+    }
+
+    boolean askedOnThisConnection() {
+        return signedOnThisConnection() || isOfThisConnection(unsignedMs());
+    }
+
+    private boolean isOfThisConnection(Optional<Long> ageMs) {
         // The age of the connection is rounded down to seconds.
         return admitted()
-                && signedMs()
-                        .filter(age -> age < connectedMs() + TimeUnit.SECONDS.toMillis(1))
+                && ageMs.filter(age -> age < connectedMs() + TimeUnit.SECONDS.toMillis(1))
                         .isPresent();
     }
 

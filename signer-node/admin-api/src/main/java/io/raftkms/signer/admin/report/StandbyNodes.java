@@ -14,11 +14,13 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of the
- * others. A chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
+ * others. Apart from the first row, a chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
  * {@link LeavingNode} decides whether a node may be taken away.
  *
  * <table>
  * <caption>The first row that applies to a node</caption>
+ * <tr><td>it asks at or above the mark from before a lowering, while another node follows a lower chain<td>on the old
+ *     chain; the other nodes are not judged
  * <tr><td>its relay is silent, or no member has heard of it<td>relay down
  * <tr><td>it got a signature within {@link #GRACE_MS} of the chain's newest one<td>fit
  * <tr><td>it is connected, and has asked within {@link #LAG} blocks of the newest signed height<td>fit
@@ -41,7 +43,8 @@ final class StandbyNodes {
     enum Fault {
         RELAY_DOWN,
         DOWN,
-        BEHIND
+        BEHIND,
+        OLD_CHAIN
     }
 
     /** @param relay null for a node that the members dial */
@@ -88,8 +91,9 @@ final class StandbyNodes {
     }
 
     List<Unfit> unfit(ClusterReport report) {
-        if (!isJudged()) {
-            return List.of();
+        List<Unfit> onOldChain = onOldChain();
+        if (!onOldChain.isEmpty() || !isJudged()) {
+            return onOldChain;
         }
         List<Unfit> unfit = new ArrayList<>();
         chain.definition().stream()
@@ -105,6 +109,23 @@ final class StandbyNodes {
                                 fault, relayOf(links.get(0)), links.get(0).nodeHost()))
                         .ifPresent(unfit::add));
         return unfit;
+    }
+
+    private List<Unfit> onOldChain() {
+        if (chain.inUse().size() != 1 || chain.inUse().get(0).lowering() == null) {
+            return List.of();
+        }
+        long oldMark = chain.inUse().get(0).lowering().from().height();
+        // A node that is only stuck below the old mark is quiet, and RPC shows the chain above it.
+        boolean rpcIsLower = chain.isWatched() && chain.observed().orElseThrow().height() < oldMark - LAG;
+        boolean lowerChain = chain.withRefusals().stream()
+                .filter(link -> rpcIsLower || link.quietMs() < GRACE_MS)
+                .flatMap(AskedHeight::of)
+                .anyMatch(asked -> asked.height() < oldMark - LAG);
+        return chain.withRefusals().stream()
+                .filter(link -> lowerChain && AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldMark))
+                .map(link -> new Unfit(Fault.OLD_CHAIN, relayOf(link), link.nodeHost()))
+                .toList();
     }
 
     private Optional<Fault> fault(List<HeldLink> links) {
@@ -187,6 +208,12 @@ final class StandbyNodes {
                         standby + "not keeping up with the chain",
                         "check catching_up in the node's /status, and the node's peers. " + DOUBLE_SIGN_CHECK
                                 + "To see the height" + " that each node asks for, run: ",
+                        details(chains));
+            case OLD_CHAIN ->
+                ProblemKind.STANDBY_UNFIT.seen(
+                        standby + "still at the heights from before the mark was lowered, unlike another node",
+                        "if the chain was reset or rolled back, stop the node, and reset it too. If it has raised the"
+                                + " mark, lower the mark again afterward. To see the height that each node asks for, run: ",
                         details(chains));
         };
     }

@@ -28,6 +28,7 @@ import io.raftkms.signer.admin.api.ResumeRequest;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.AskedHeight;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.daemon.admin.UpgradeCommands.LedgerUpgrade;
 import io.raftkms.signer.daemon.status.ClusterView;
@@ -166,9 +167,9 @@ public final class LedgerCommands implements RouteGroup {
         if (request.reason() == null) {
             throw new CommandException(MessageCode.USAGE, "the reason is missing");
         }
-        Command command = lowering(key, request, request.reason());
+        Command.Lower command = lowering(key, request, request.reason());
         requireLeader();
-        return submit(command).thenApply(answer -> lowered(key, answer));
+        return checkNodes(command).thenCompose(checked -> submit(command)).thenApply(answer -> lowered(key, answer));
     }
 
     /**
@@ -180,8 +181,22 @@ public final class LedgerCommands implements RouteGroup {
         requireLeader();
         Command.Lower command = lowering(key, request, "check");
         MarkReport report = lowered(key, rehearse(command));
-        return CompletableFuture.completedFuture(report.repeatingUpTo(
-                LoweringRisk.lastRepeatedHeight(member.ledger().key(key).orElseThrow(), command)));
+        return checkNodes(command)
+                .thenApply(checked -> report.repeatingUpTo(
+                        LoweringRisk.lastRepeatedHeight(member.ledger().key(key).orElseThrow(), command)));
+    }
+
+    /** Asks the members for the nodes' heights, if the chain has several nodes and the mark would move. */
+    private CompletableFuture<Void> checkNodes(Command.Lower command) {
+        String chainId = command.key().chainId();
+        if (!planning.readers().sharesKey(chainId)
+                || !(rehearse(command) instanceof Answer.Lowered done)
+                || done.already()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return view.members(new ChainSelection(Set.of(chainId)))
+                .thenAccept(members ->
+                        LoweringRisk.requireNoNodeAt(done.from(), command.to(), AskedHeight.of(chainId, members)));
     }
 
     private static Command.Lower lowering(KeyId key, LowerRequest request, String reason) {

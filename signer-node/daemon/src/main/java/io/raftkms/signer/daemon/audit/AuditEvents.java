@@ -301,8 +301,27 @@ final class AuditEvents {
             Optional<Reservation> reserved) {
 
         private void write(AuditWriter chain, Consumer<Conflict> alarm) throws IOException {
-            chain.append("conflict", fields());
-            alarm.accept(this);
+            if (!proposesSameBlock()) {
+                chain.append("conflict", fields());
+                alarm.accept(this);
+            }
+        }
+
+        /** The leader has found this to be an alarm, so it is listed even if it proposes the same block. */
+        void writeAsAlarm(AuditWriter chain, Consumer<Conflict> alarm) throws IOException {
+            if (proposesSameBlock()) {
+                chain.append("conflict", fields());
+                alarm.accept(this);
+            }
+        }
+
+        /** Two healthy nodes often build the same block, and each puts its own time into the proposal. */
+        private boolean proposesSameBlock() {
+            Optional<Proposed> kept = reserved.map(Reservation::signBytes).flatMap(Proposed::of);
+            return kept.isPresent()
+                    && Proposed.of(asked.signBytes())
+                            .map(one -> new Proposed(one.block(), kept.get().time(), one.polRound(), one.blob()))
+                            .equals(kept);
         }
 
         ObjectNode fields() {

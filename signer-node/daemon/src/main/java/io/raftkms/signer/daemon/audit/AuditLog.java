@@ -227,7 +227,10 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     @Override
     public void contradicted(KeyId key, String validator, Reservation asked, LedgerState ledger) {
         AuditEvents.Conflict conflict = AuditEvents.conflict(key, validator, asked, ledger);
-        record(key.chainId(), (chain, written) -> alarms.contradiction(conflict));
+        record(key.chainId(), (chain, written) -> {
+            alarms.contradiction(conflict);
+            conflict.writeAsAlarm(chain, written);
+        });
     }
 
     @Override

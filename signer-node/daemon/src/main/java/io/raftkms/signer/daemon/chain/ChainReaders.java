@@ -66,9 +66,12 @@ public final class ChainReaders {
     /** The nodes that this cluster dials for a chain, and those that a lost cluster dialed. */
     public LinkedNodes nodes(String chainId, LostLinks lost, MembersReport members) {
         Optional<ChainDefinition> present = definitions.apply(chainId).filter(chain -> !chain.removed());
-        boolean sharedKey =
-                configured.get().stream().anyMatch(chain -> chain.id().equals(chainId) && chain.sharedKey());
-        return LinkedNodes.of(chainId, present, lost, sharedKey, members);
+        return LinkedNodes.of(chainId, present, lost, sharesKey(chainId), members);
+    }
+
+    /** Whether several nodes are declared to use the chain's key. */
+    public boolean sharesKey(String chainId) {
+        return configured.get().stream().anyMatch(chain -> chain.id().equals(chainId) && chain.sharedKey());
     }
 
     public ChainRpc reader(RpcSources sources, Duration limit) {

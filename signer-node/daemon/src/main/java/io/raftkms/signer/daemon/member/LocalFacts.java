@@ -162,6 +162,9 @@ final class LocalFacts {
         all.addAll(strayKeyFiles);
         parts.health().clock().warning().ifPresent(all::add);
         all.addAll(parts.signing().suspects().warnings());
+        if (parts.cluster().member().leadership().ready()) {
+            parts.signing().turns().yielding().forEach(node -> all.add(YieldingNodes.warning(node)));
+        }
         all.addAll(parts.signing().rotations().warnings());
         all.addAll(parts.chains().proposals().warnings());
         all.addAll(parts.chains().votingShare().warnings());

@@ -148,6 +148,32 @@ class AuditLinesTest {
     }
 
     @Test
+    void proposalOfTheSameBlockIsAConflictOnlyIfItIsAnAlarm() throws Exception {
+        LedgerState ledger = reserved(proposal('A', 0));
+
+        for (Reservation asked : List.of(proposal('A', 1), proposal('B', 2), proposal('A', 3))) {
+            log.answered(KEY, NODE, asked, decided(ledger, asked), ledger);
+        }
+        log.contradicted(KEY, NODE, proposal('B', 2), ledger);
+        log.contradicted(KEY, NODE, proposal('A', 3), ledger);
+
+        assertThat(lines("local")).hasSize(3);
+        assertThat(lines("conflict"))
+                .map(line -> line.at("/asked/sign_bytes").asText())
+                .containsExactly(
+                        AuditEvents.hex(proposal('B', 2).signBytes()),
+                        AuditEvents.hex(proposal('A', 3).signBytes()));
+        assertThat(log.alarms().conflicts()).isEqualTo(2);
+    }
+
+    private static Reservation proposal(char block, long second) {
+        ByteString hash = ByteString.copyFromUtf8(String.valueOf(block).repeat(32));
+        SignBytes.Proposal proposal =
+                new SignBytes.Proposal(5, 0, -1, new BlockId(hash, 1, hash), Instant.ofEpochSecond(second));
+        return new Reservation(new HeightRoundStep(5, 0, Step.PROPOSAL), SignBytes.proposal(KEY.chainId(), proposal));
+    }
+
+    @Test
     void unsignedRequestIsRecordedWithItsReason() throws Exception {
         PrivvalRequest request = request(Step.PREVOTE, 5, 'A');
 

@@ -1,12 +1,17 @@
 package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.report.AskedHeight;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -27,7 +32,29 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LoweringRisk {
+    /** A node may be a few blocks behind the mark. */
+    private static final int NEAR = 3;
+
     private LoweringRisk() {}
+
+    /**
+     * Refuses while one of several nodes is still at the present mark, because its next vote would undo the lowering. A
+     * node that is down or has asked for nothing is no obstacle: the leader refuses its old heights later.
+     *
+     * @throws CommandException {@code LOWER_REFUSED}
+     */
+    public static void requireNoNodeAt(HeightRoundStep mark, HeightRoundStep to, List<AskedHeight> asked) {
+        List<String> left = asked.stream()
+                .filter(node -> node.height() >= mark.height() - NEAR && node.height() - NEAR > to.height())
+                .map(node -> "the node " + node.place() + " is still at height " + node.height())
+                .toList();
+        if (!left.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.LOWER_REFUSED,
+                    String.join(", and ", left) + ". A vote at that height would raise the mark again",
+                    Advice.of("Stop or reset every node that is still on the old chain, and run this command again."));
+        }
+    }
 
     /**
      * The greatest height that the key may sign twice after this lowering.

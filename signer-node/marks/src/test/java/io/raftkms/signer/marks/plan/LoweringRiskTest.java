@@ -1,9 +1,13 @@
 package io.raftkms.signer.marks.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -13,8 +17,11 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.report.AskedHeight;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Which heights a lowering opens for a second signature. */
@@ -26,6 +33,31 @@ class LoweringRiskTest {
     @Test
     void rollbackRepeatsTheHeightsUpToTheLastSignature() {
         assertThat(repeated(signedUpTo(500), 440)).isEqualTo(500);
+    }
+
+    @Test
+    void oneOfSeveralNodesThatIsStillAtTheMarkPreventsTheLowering() {
+        assertThatThrownBy(() -> requireNoNodeAtMark(signedUpTo(500), 0, 4, 501))
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        refused -> assertThat(refused.failures().get(0).code()).isEqualTo(MessageCode.LOWER_REFUSED))
+                .hasMessageContaining("val-501")
+                .hasMessageNotContaining("val-4");
+    }
+
+    @Test
+    void nodesThatAreResetOrBelowAMistypedRaisePreventNothing() {
+        assertThatNoException().isThrownBy(() -> {
+            requireNoNodeAtMark(signedUpTo(500), 0, 4, 5);
+            requireNoNodeAtMark(raised(signedUpTo(500), 5000), 500, 620, 620);
+        });
+    }
+
+    private static void requireNoNodeAtMark(KeyState key, long to, long... heights) {
+        List<AskedHeight> asked = LongStream.of(heights)
+                .mapToObj(height -> new AskedHeight("behind relay val-" + height, height))
+                .toList();
+        LoweringRisk.requireNoNodeAt(key.mark(), HeightRoundStep.endOf(to), asked);
     }
 
     @Test

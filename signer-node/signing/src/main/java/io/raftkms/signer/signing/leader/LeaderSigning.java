@@ -165,7 +165,7 @@ public final class LeaderSigning {
         }
         SigningRequest signing = (SigningRequest) request;
         CompletableFuture<SignatureResult> decided = release.hasKey(signing.key())
-                ? turns.inTurn(signing, remaining, left -> {
+                ? turns.inTurn(signing, () -> member.ledger().key(signing.key()), remaining, left -> {
                     times.waitedForTurn(
                             signing.key().chainId(), remaining.minus(left).toNanos());
                     return decideAndSign(signing, left);

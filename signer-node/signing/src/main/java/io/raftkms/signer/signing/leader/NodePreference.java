@@ -2,10 +2,13 @@ package io.raftkms.signer.signing.leader;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.WeakVotes.Losses;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -21,14 +24,22 @@ import java.util.function.Predicate;
  *   <caption>For which of those nodes a request waits</caption>
  *   <tr><td>a vote for a block<td>none
  *   <tr><td>a vote for nil<td>any, because that node may have the block
- *   <tr><td>a proposal<td>a node that has been in step on one connection for longer than the sender
+ *   <tr><td>a proposal<td>a node that has been in step on one connection for longer than the sender.
+ *       A node that yields comes last
  * </table>
+ *
+ * <p>A node that {@linkplain WeakVotes yields} waits longer with the kind of vote that keeps losing: up to its {@link
+ * #patience}, and for every connected node that has asked at this or the previous height. The vote is held instead of
+ * refused, because a node never repeats a refused request, and the chain needs the vote if the other node has died.
  *
  * <p>After a request has waited for a node in vain, nothing waits for that node until it sends a request again.
  */
 final class NodePreference {
     /** Well inside the node's deadline of 5 s, and below the 0.5 s at which the alert for slow signatures begins. */
     static final Duration LONGEST = Duration.ofMillis(400);
+
+    /** The node gets no answer after the hold time, and asks again. A second failure would look like an outage. */
+    static final Duration LONGEST_YIELD = HoldLimits.HOLD.multipliedBy(2).minusMillis(500);
 
     private static final Duration SHORTEST = Duration.ofMillis(50);
 
@@ -44,13 +55,27 @@ final class NodePreference {
     /** For each height, when the first precommit for a block was requested. */
     private final Map<Long, Long> precommitNanos = new LinkedHashMap<>();
 
+    private final WeakVotes weakVotes = new WeakVotes();
+
+    /** What a request would give the chain, from the least to the most. */
+    enum Content {
+        NIL,
+        /** A precommit for a block with an empty extension, as every node sends on a chain without extensions. */
+        NO_EXTENSION,
+        FULL
+    }
+
     /**
      * A vote or proposal that a node asks for.
      *
      * @param link the link of that node; several nodes can share the link of a relay
      * @param connection changes when the node restarts
      */
-    record Ask(String node, String link, long connection, HeightRoundStep at, boolean nil) {}
+    record Ask(String node, String link, long connection, HeightRoundStep at, Content content) {
+        boolean beats(Ask other) {
+            return content.compareTo(other.content) > 0;
+        }
+    }
 
     private static final class Node {
         Ask last;
@@ -64,15 +89,36 @@ final class NodePreference {
     }
 
     /**
-     * Records a request, and returns the longest time for which it waits; zero if it is answered at once.
+     * Returns how much longer a recorded request waits at most; zero or less if it is answered now.
      *
+     * @param sinceNanos when the request arrived
      * @param connected whether a node may still be connected to a link
      */
-    Duration asked(Ask ask, long nowNanos, Predicate<String> connected) {
-        record(ask, nowNanos);
-        return awaitedBy(ask).stream().anyMatch(node -> connected.test(node.last.link()))
-                ? limit(ask.at().height())
-                : Duration.ZERO;
+    Duration waitLeft(Ask ask, long sinceNanos, long nowNanos, Predicate<String> connected) {
+        Duration limit = limit(ask.at().height());
+        Optional<Losses> losses = weakVotes.against(ask);
+        Optional<Long> beatenNanos = losses.flatMap(any -> weakVotes.beatenNanos(ask));
+        if (beatenNanos.isPresent()) {
+            // The better vote gets a head start, because the chain keeps the first extension that arrives.
+            return limit.minusNanos(nowNanos - beatenNanos.get());
+        }
+        if (awaitedBy(ask).stream().noneMatch(node -> connected.test(node.last.link()))) {
+            return Duration.ZERO;
+        }
+        return losses.map(found -> patience(ask, found.lead())).orElse(limit).minusNanos(nowNanos - sinceNanos);
+    }
+
+    boolean yields(Ask ask) {
+        return weakVotes.against(ask).isPresent();
+    }
+
+    /** The last losing vote of each kind, of each node that yields. */
+    List<Ask> yielding() {
+        long newest = nodes.values().stream()
+                .mapToLong(node -> node.last.at().height())
+                .max()
+                .orElse(0);
+        return weakVotes.yielding(newest).stream().map(Losses::last).toList();
     }
 
     /** A request has waited for its whole limit. */
@@ -80,7 +126,7 @@ final class NodePreference {
         awaitedBy(ask).forEach(node -> node.awaitedInVain = true);
     }
 
-    private void record(Ask ask, long nowNanos) {
+    void record(Ask ask, long nowNanos) {
         Node node = nodes.computeIfAbsent(ask.node(), name -> new Node());
         forgetOldest(nodes);
         if (node.last != null && node.last.connection() != ask.connection()) {
@@ -88,7 +134,8 @@ final class NodePreference {
         }
         node.last = ask;
         node.awaitedInVain = false;
-        if (ask.at().step() != Step.PRECOMMIT || ask.nil()) {
+        weakVotes.record(ask, nowNanos, this::isWorthTheWait);
+        if (ask.at().step() != Step.PRECOMMIT || ask.content() == Content.NIL) {
             return;
         }
         long height = ask.at().height();
@@ -102,30 +149,63 @@ final class NodePreference {
         }
     }
 
+    /** A node that lags must not make the faster node yield. */
+    private boolean isWorthTheWait(Ask weak, Duration lead) {
+        Node sender = nodes.get(weak.node());
+        return weak.content() == Content.NIL
+                ? sender != null && sender.last.at().height() == weak.at().height()
+                : lead.compareTo(patience(weak, lead)) <= 0;
+    }
+
     private List<Node> awaitedBy(Ask ask) {
         boolean proposal = ask.at().step() == Step.PROPOSAL;
-        if (!proposal && !ask.nil()) {
+        boolean yields = yields(ask);
+        if (!proposal && !yields && ask.content() != Content.NIL) {
             return List.of();
         }
         long height = ask.at().height();
         Node sender = nodes.get(ask.node());
-        boolean yieldsToAll = !proposal || sender == null || !sender.isInStep(height);
+        List<String> comeLast = weakVotes.yielding(height).stream()
+                .map(losses -> losses.last().node())
+                .toList();
+        boolean yieldsToAll = !proposal || sender == null || !sender.isInStep(height) || comeLast.contains(ask.node());
         return nodes.values().stream()
-                .filter(other -> other != sender && other.isInStep(height) && !other.awaitedInVain)
+                .filter(other -> other != sender && !other.awaitedInVain)
+                .filter(other -> yields ? other.last.at().height() >= height - 1 : other.isInStep(height))
                 .filter(other -> other.last.at().compareTo(ask.at()) < 0)
+                .filter(other -> !proposal || !comeLast.contains(other.last.node()))
                 .filter(other -> yieldsToAll || other.inStepSinceNanos - sender.inStepSinceNanos < 0)
                 .toList();
     }
 
     /** A quarter of the last block time. Until that is known, the chain is taken to be slow. */
     private Duration limit(long height) {
-        Long last = precommitNanos.get(height - 1);
-        Long before = precommitNanos.get(height - 2);
-        long nanos = last == null || before == null ? LONGEST.toNanos() : (last - before) / PARTS_OF_BLOCK;
-        return Duration.ofNanos(Math.max(SHORTEST.toNanos(), Math.min(LONGEST.toNanos(), nanos)));
+        return within(blockNanos(height) / PARTS_OF_BLOCK, LONGEST);
     }
 
-    private static void forgetOldest(Map<?, ?> kept) {
+    /**
+     * The last block time for a nil vote, and half of it for an empty extension, whose precommit can then still reach the
+     * next block. After a failed round, the lead counts too, because it grows with the timeouts of each round.
+     */
+    private Duration patience(Ask ask, Duration lead) {
+        long block = blockNanos(ask.at().height());
+        if (ask.content() != Content.NIL) {
+            return within(block / 2, LONGEST_YIELD);
+        }
+        return within(ask.at().round() == 0 ? block : Math.max(block, 2 * lead.toNanos()), LONGEST_YIELD);
+    }
+
+    private long blockNanos(long height) {
+        Long last = precommitNanos.get(height - 1);
+        Long before = precommitNanos.get(height - 2);
+        return last == null || before == null ? LONGEST.toNanos() * PARTS_OF_BLOCK : last - before;
+    }
+
+    private static Duration within(long nanos, Duration longest) {
+        return Duration.ofNanos(Math.max(SHORTEST.toNanos(), Math.min(longest.toNanos(), nanos)));
+    }
+
+    static void forgetOldest(Map<?, ?> kept) {
         if (kept.size() > KEPT) {
             kept.remove(kept.keySet().iterator().next());
         }

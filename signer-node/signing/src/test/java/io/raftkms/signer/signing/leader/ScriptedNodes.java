@@ -1,8 +1,12 @@
 package io.raftkms.signer.signing.leader;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
@@ -13,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -71,6 +76,14 @@ final class ScriptedNodes {
                 turns,
                 new Contradictions(declared, (chain, link, at) -> alarms.add(link)),
                 member.scheduler);
+    }
+
+    /** Pauses the key, lowers its mark, forgets its signatures, and resumes it. */
+    void lowerTo(long height) {
+        KeySelection key = new KeySelection.One(member.keyId);
+        member.cluster.commit(new Command.Pause(key, new Pause(OptionalLong.empty())));
+        member.cluster.commit(new Command.Lower(member.keyId, HeightRoundStep.endOf(height), true, "reset"));
+        member.cluster.commit(new Command.Resume(key));
     }
 
     private long nanos() {

@@ -1,0 +1,83 @@
+package io.raftkms.signer.signing.leader;
+
+import static io.raftkms.protocol.signbytes.Step.PREVOTE;
+import static io.raftkms.signer.signing.leader.Requests.BLOCK;
+import static io.raftkms.signer.signing.leader.ScriptedNodes.vote;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.signing.leader.ScriptedNodes.Answer;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** The key has signed at height 90, and its mark was then lowered to 0. */
+@NullMarked
+class OldChainGuardTest {
+    private static final String RESET = "relay:one";
+    private static final String FORGOTTEN = "relay:two";
+
+    private ScriptedNodes nodes = lowered((chain, link) -> 1);
+
+    @Test
+    void forgottenNodeNeverRaisesTheMarkWhileTheNewChainRuns() {
+        for (long height = 1; height <= 80; height++) {
+            assertThat(signs(height * 5, FORGOTTEN, 90 + height)).isFalse();
+            assertThat(signs(height * 5, RESET, height)).isTrue();
+            if (height == 40) {
+                nodes.changeLeader();
+            }
+        }
+    }
+
+    @Test
+    void newChainPassesTheOldMark() {
+        assertThat(signs(1, RESET, 88)).isTrue();
+        assertThat(signs(2, RESET, 90)).isTrue();
+        assertThat(signs(3, FORGOTTEN, 200)).isTrue();
+    }
+
+    @Test
+    void secondNodeAtTheOldHeightsEndsTheRefusal() {
+        assertThat(signs(1, FORGOTTEN, 95)).isFalse();
+        assertThat(signs(1, RESET, 95)).isTrue();
+        assertThat(signs(2, FORGOTTEN, 96)).isTrue();
+    }
+
+    @Test
+    void nodeThatIsAloneWaitsASecondForEachSkippedHeight() {
+        assertThat(signs(0, RESET, 80)).isTrue();
+        assertThat(signs(1, FORGOTTEN, 100)).isFalse();
+        assertThat(signs(20, FORGOTTEN, 100)).isFalse();
+        assertThat(signs(21, FORGOTTEN, 100)).isTrue();
+    }
+
+    @Test
+    void refusalEndsAfterTenMinutes() {
+        assertThat(signs(0, RESET, 1)).isTrue();
+        assertThat(signs(1, FORGOTTEN, 5_000)).isFalse();
+        assertThat(signs(600, FORGOTTEN, 5_000)).isFalse();
+        assertThat(signs(601, FORGOTTEN, 5_000)).isTrue();
+    }
+
+    @Test
+    void onlyNodeIsNeverRefused() {
+        nodes = lowered(DeclaredNodes.NONE);
+
+        assertThat(signs(1, RESET, 95)).isTrue();
+    }
+
+    private static ScriptedNodes lowered(DeclaredNodes declared) {
+        ScriptedNodes nodes = new ScriptedNodes(declared);
+        CompletableFuture<Answer> old = nodes.ask(0, RESET, vote(PREVOTE, 90, BLOCK));
+        nodes.play();
+        assertThat(old.join().signed()).isTrue();
+        nodes.lowerTo(0);
+        return nodes;
+    }
+
+    private boolean signs(long second, String node, long height) {
+        CompletableFuture<Answer> answer = nodes.ask(second * 1_000, node, vote(PREVOTE, height, BLOCK));
+        nodes.play();
+        return answer.join().signed();
+    }
+}
