@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  * blocks old. The height is therefore taken from one status, and looked for in the following ones. That needs no
  * tolerance in blocks or seconds, and also works if the chain is halted or the key is paused.
  *
- * @param names the relays and the direct addresses that leave the chain
+ * @param names what leaves the chain: relays, single nodes of relays as {@code NAME:PORT}, and direct addresses
  * @param height the highest that their nodes have asked for
  * @param idle whether they have asked for nothing for minutes, as during a halt or while the validator is jailed
  */
@@ -24,14 +24,14 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
      * Leaves out a chain whose leaving nodes are not connected or have never asked: it loses nothing. With several keys,
      * the nodes may belong to different validators, so such a chain is left out too.
      *
-     * @param leaving by chain id, the names of relays and the direct addresses
+     * @param leaving by chain id, the {@link #names}
      */
     public static List<LeavingNode> in(ClusterReport report, Map<String, Set<String>> leaving) {
         List<LeavingNode> found = new ArrayList<>();
         for (ChainEvidence chain : report.assessment().evidence()) {
             Set<String> names = leaving.getOrDefault(chain.id(), Set.of());
             List<HeldLink> links = chain.links().stream()
-                    .filter(link -> link.admitted() && names.contains(nameOf(link)))
+                    .filter(link -> link.admitted() && isNamed(link, names))
                     .toList();
             boolean idle = links.stream().allMatch(link -> link.quietMs() >= HeldLink.QUIET_MS);
             links.stream()
@@ -53,12 +53,33 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
             List<LeavingNode> nodes, ClusterReport later, BiPredicate<LeavingNode, String> follows) {
 
         return nodes.stream()
+                .filter(node -> !node.hasAnotherLink(later))
                 .filter(node -> later.assessment().judge(node.chainId).stream()
                         .flatMap(judge -> judge.evidence().links().stream())
-                        .filter(link -> link.admitted() && !node.names.contains(nameOf(link)))
+                        .filter(link -> link.admitted() && !isNamed(link, node.names))
                         .noneMatch(link -> node.isReachedBy(link)
                                 || (node.idle && !hasAskedSinceConnecting(link) && follows.test(node, nameOf(link)))))
                 .toList();
+    }
+
+    /**
+     * A node serves one link at a time, so the next link to the same node only waits, and shows no height. Two relays are
+     * on two hosts, but a direct link can lead to the node of any other link with its port.
+     */
+    private boolean hasAnotherLink(ClusterReport report) {
+        List<HeldLink> links = report.assessment().judge(chainId).stream()
+                .flatMap(judge -> judge.evidence().links().stream())
+                .toList();
+        return links.stream()
+                .filter(link -> link.admitted() && isNamed(link, names))
+                .anyMatch(working -> links.stream()
+                        .filter(link -> link.parked() && !isNamed(link, names))
+                        // Otherwise the link waits for another member, at a node that stays.
+                        .filter(link -> links.stream()
+                                .noneMatch(other ->
+                                        other.admitted() && nameOf(other).equals(nameOf(link))))
+                        .anyMatch(link ->
+                                portOf(link).equals(portOf(working)) && !(link.relayed() && working.relayed())));
     }
 
     private boolean isReachedBy(HeldLink link) {
@@ -68,6 +89,14 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
     private static boolean hasAskedSinceConnecting(HeldLink link) {
         return link.quietMs() - link.heardMs()
                 < TimeUnit.SECONDS.toMillis(link.link().sinceSeconds());
+    }
+
+    private static boolean isNamed(HeldLink link, Set<String> names) {
+        return names.contains(nameOf(link)) || (link.relayed() && names.contains(nameOf(link) + ":" + portOf(link)));
+    }
+
+    private static String portOf(HeldLink link) {
+        return link.link().validator().replaceFirst(".*:", "");
     }
 
     private static String nameOf(HeldLink link) {

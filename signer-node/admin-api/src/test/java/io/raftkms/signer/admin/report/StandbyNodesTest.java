@@ -125,6 +125,30 @@ class StandbyNodesTest {
         assertThat(depending(report(), address, report())).containsExactly("one");
     }
 
+    @Test
+    void oneNodeOfARelayLeavesByItsPort() {
+        assertThat(depending(report(), "val-1:27101", report())).containsExactly("one");
+        assertThat(depending(report(), "val-1:27102", report())).isEmpty();
+    }
+
+    @Test
+    void aDirectLinkThatWaitsAtTheSamePortReplacesTheRelay() {
+        direct = List.of(link("one", "tcp://10.0.0.5:27101", "parked", 600, null, null, false));
+        assertThat(depending(report(), "val-1:27101", report())).isEmpty();
+
+        direct = List.of(link("one", "tcp://10.0.0.5:26658", "parked", 600, null, null, false));
+        assertThat(depending(report(), "val-1:27101", report())).containsExactly("one");
+    }
+
+    @Test
+    void aLinkThatWaitsAtAStuckNodeReplacesNothing() {
+        direct = List.of(
+                link("one", "tcp://10.0.0.6:27101", "admitted", 600, 992L, 16_000L, false),
+                link("one", "tcp://10.0.0.6:27101", "parked", 600, null, null, false));
+
+        assertThat(depending(report(), "val-1:27101", report())).containsExactly("one");
+    }
+
     private List<String> depending(ClusterReport first, String name, ClusterReport later) {
         List<LeavingNode> leaving =
                 LeavingNode.in(first, chains.stream().collect(Collectors.toMap(id -> id, id -> Set.of(name))));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "Change a chain's settings on all members and relays, without a restart.",
             "Settings that you omit stay as they are. If you give --relay, your list replaces the"
                     + " chain's whole list of relays. The same applies to --validator and --rpc.",
-            "To change a node's signer address, stop that node first. A node without a signer hangs instead of stopping.",
+            "To change a node's signer address, stop that node first. The command refuses to drop the only working link.",
             "--threshold turns the chain's whole key into shares while it signs, and --whole turns it back. All"
                     + " chains with that key change, and every member with keys must be running. Without --key, the"
                     + " command uses this member's copy of the whole key. Afterward, run `raftkms key delete` on"
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.KEY + "you did not confirm, or a key or share could not be stored",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "the cluster does not define the chain, or another chain uses the node",
+            ExitHelp.REFUSED + "the chain is not defined, another chain uses the node, or the chain needs the link",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainSetCommand extends ChangingCommand<ChainUpdate> {

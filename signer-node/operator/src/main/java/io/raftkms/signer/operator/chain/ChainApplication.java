@@ -69,7 +69,7 @@ public record ChainApplication(CommandRun run, List<ChainDefinition> wanted) {
         List<DefineChainsRequest.Change> changes = plan.changes().stream()
                 .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
                 .toList();
-        new NodeSuccession(cluster.connection()).warningAbout(changes).ifPresent(run::say);
+        new NodeSuccession(cluster.connection()).requireWorkingLinks(changes, cluster.definitions());
         if (!run.dryRun()) {
             confirm.accept(plan);
         }

@@ -36,8 +36,8 @@ public record ChainUpdate(
         }
         known.requireAllowed(wanted);
         new NodeSuccession(run.connection())
-                .warningAbout(List.of(new Change(before, wanted)))
-                .ifPresent(run::say);
+                .requireWorkingLinks(
+                        List.of(new Change(before, wanted)), run.cluster().definitions());
         boolean changed = run.cluster().define(before, wanted);
         List<String> warnings = new ArrayList<>(known.warnings(wanted));
         new NodeCheck(run, known)

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
+import io.raftkms.signer.admin.api.DefinitionsReport;
 import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -52,16 +53,31 @@ final class NodeSuccession {
         return depending(leaving, status);
     }
 
-    /** A warning if a change keeps some of a chain's nodes, but not the one that works. */
-    Optional<String> warningAbout(List<Change> changes) {
+    /** @throws CommandException if a change drops the only link over which a working node asks for votes */
+    void requireWorkingLinks(List<Change> changes, DefinitionsReport definitions) {
         Map<String, Set<String>> leaving = new HashMap<>();
         for (Change change : changes) {
-            Set<String> names = change.expected() == null ? new HashSet<>() : names(change.expected());
-            if (names.removeAll(names(change.wanted())) && !names.isEmpty()) {
+            Set<String> names = change.expected() == null ? new HashSet<>() : names(change.expected(), definitions);
+            names.removeAll(names(change.wanted(), definitions));
+            if (!names.isEmpty()) {
                 leaving.put(change.wanted().id(), names);
             }
         }
-        return leaving.isEmpty() ? Optional.empty() : warning(depending(leaving, connection.status()));
+        if (leaving.isEmpty()) {
+            return;
+        }
+        leaving.keySet().retainAll(depending(leaving, connection.status()));
+        // The first status may still show a node that the operator has just stopped.
+        List<String> chains = LeavingNode.in(connection.status(), leaving).stream()
+                .map(LeavingNode::chainId)
+                .toList();
+        if (!chains.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "the change drops the only working link of " + String.join(", ", chains) + "; nothing was changed",
+                    "To change the node's signer address, stop the node, and run this command again. To move to another"
+                            + " node, list both nodes first, and drop the old node when the new node asks for votes.");
+        }
     }
 
     /** For a command that takes the node away all the same. */
@@ -104,9 +120,15 @@ final class NodeSuccession {
         }
     }
 
-    private static Set<String> names(ChainDefinition chain) {
+    /** A relay that is not admitted takes no link from a definition. */
+    private static Set<String> names(ChainDefinition chain, DefinitionsReport definitions) {
         Set<String> names = new HashSet<>(chain.validators());
-        chain.relays().forEach(node -> names.add(node.relay()));
+        chain.relays().stream()
+                .filter(node -> definitions
+                        .relay(node.relay())
+                        .filter(relay -> !relay.removed())
+                        .isPresent())
+                .forEach(node -> names.add(node.relay() + ":" + node.port()));
         return names;
     }
 }

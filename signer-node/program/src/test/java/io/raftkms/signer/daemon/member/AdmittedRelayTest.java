@@ -132,6 +132,41 @@ class AdmittedRelayTest {
     }
 
     @Test
+    void onlyWorkingLinkStaysUntilItsNodeIsStoppedOrHasAnotherLink() throws Exception {
+        start("");
+        String init = printed(scene.works("cluster relay invite host" + on("a")), "relay init") + " --out r";
+        scene.works(printed(scene.works(init), "cluster relay admit") + on("a"));
+        startRelay("r");
+        int port = defineFor("host").relays().get(0).port();
+        enrol(DEFINED);
+        nodes.start();
+        assertSigns();
+        awaitWorkingLink();
+        String set = "chain set " + DEFINED + on("a");
+        String exported = scene.works("chain export" + on("a"));
+        Files.writeString(directory.resolve("moved.toml"), exported.replace("host:" + port, "host:1"));
+
+        refused(set + " --relay host:1", 22, "only working link");
+        refused(set + " --no-relay --dry-run", 22, "only working link");
+        refused("chain apply moved.toml --yes" + on("a"), 22, "only working link");
+        assertThat(scene.works("chain export" + on("a"))).isEqualTo(exported);
+        assertSigns();
+
+        scene.works(set + " --shared-key --validator tcp://127.0.0.1:" + port);
+        soon().until(() -> scene.run(set + " --no-relay --dry-run").exitCode() == 0);
+        scene.works(set + " --no-validator");
+
+        nodes.nodes().get(0).close();
+        scene.works(set + " --relay host:1");
+    }
+
+    private void awaitWorkingLink() {
+        soon().until(() -> scene.report("a").relays().stream()
+                .flatMap(heard -> heard.links().stream())
+                .anyMatch(link -> link.state().equals("admitted") && link.lastAsked() != null));
+    }
+
+    @Test
     void relayJoinsWithItsInvitationAndItsHostShowsEachStep() throws Exception {
         start("");
         Path invitation = directory.resolve("invitation");
