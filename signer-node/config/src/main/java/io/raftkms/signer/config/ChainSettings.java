@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * @param namedNetwork the setting {@code network}; empty if the chain has none
  * @param guessVotes whether votes are reserved before the node asks for them
  * @param namedPrefix the setting {@code address_prefix}
+ * @param namedStop the setting {@code stop_on_foreign_signature}; empty if the chain has none
+ * @param stateFile the setting {@code state_file}, as it is written
  */
 public record ChainSettings(
         String id,
@@ -33,7 +35,9 @@ public record ChainSettings(
         Optional<CommitSettings> commits,
         Optional<Network> namedNetwork,
         boolean guessVotes,
-        Optional<String> namedPrefix) {
+        Optional<String> namedPrefix,
+        Optional<Boolean> namedStop,
+        Optional<Path> stateFile) {
     /** tmkms refuses keys that it does not know, so its file cannot have the setting {@code network}. */
     private static final String FILE_OF_TMKMS = "tmkms.toml";
 
@@ -104,10 +108,10 @@ public record ChainSettings(
             "PEM file of additional CA certificates to trust for the `https` addresses in `rpc`. If the file is"
                     + " unusable, the member logs a warning and keeps signing.");
 
-    static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.optional(
+    static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.unset(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
-            false,
+            "`true` if the chain has `rpc`",
             "Pause the key on all members if a commit shows that another signer has used the key. The key stays"
                     + " paused until you run `raftkms resume`. Requires `rpc`.");
     static final Key<Boolean> IN_CLUSTER = Key.optional(
@@ -126,7 +130,7 @@ public record ChainSettings(
             "state_file",
             ValueTypes.pathAsWritten(),
             "",
-            "The tmkms state file. raftkms does not use it for signing. `start` and `config"
+            "The tmkms state file. A single member pauses the key if tmkms writes it after the takeover. `start` and `config"
                     + " check` show where the file is and which height it contains. They also print the"
                     + " command that imports the file. If the path is relative, raftkms looks in the home"
                     + " directory. Like tmkms, raftkms also looks in the current directory.");
@@ -180,6 +184,8 @@ public record ChainSettings(
                 commits,
                 NetworkSetting.of(Optional.empty(), Optional.of(rawBytes)),
                 guessVotes,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -196,9 +202,18 @@ public record ChainSettings(
                 .or(() -> network().addressPrefix(id));
     }
 
+    /** The file in which tmkms would keep the chain's state. The path can be relative. */
+    public Path tmkmsFile() {
+        return tmkmsFile(id, stateFile);
+    }
+
+    private static Path tmkmsFile(String chainId, Optional<Path> named) {
+        return named.orElseGet(() -> Path.of(chainId + "_priv_validator_state.json"));
+    }
+
     static Optional<ChainSettings> read(Section section) {
-        boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
-        if (stops && !section.has(RPC)) {
+        Optional<Boolean> stops = section.read(STOP_ON_FOREIGN_SIGNATURE);
+        if (stops.orElse(false) && !section.has(RPC)) {
             section.problem(
                     STOP_ON_FOREIGN_SIGNATURE,
                     MessageCode.CONFIGURATION_CONFLICT,
@@ -214,20 +229,20 @@ public record ChainSettings(
             Optional<Path> named = section.read(STATE_FILE);
             section.reading()
                     .tmkmsState(new TmkmsState(
-                            section.spot(STATE_FILE),
-                            chain,
-                            named.orElseGet(() -> Path.of(chain + "_priv_validator_state.json")),
-                            named.isPresent()));
+                            section.spot(STATE_FILE), chain, tmkmsFile(chain, named), named.isPresent()));
         });
         Optional<Network> network = namedNetwork(section).or(() -> impliedNetwork(section));
         return section.ifSound(() -> new ChainSettings(
                 section.value(ID),
                 section.value(KEY_FORMAT),
                 section.value(SHARED_KEY),
-                section.read(RPC).map(addresses -> new CommitSettings(addresses, rpcAuthorities(section), stops)),
+                section.read(RPC)
+                        .map(addresses -> new CommitSettings(addresses, rpcAuthorities(section), stops.orElse(true))),
                 network,
                 section.value(GUESS_VOTES),
-                section.read(ADDRESS_PREFIX)));
+                section.read(ADDRESS_PREFIX),
+                stops,
+                section.read(STATE_FILE)));
     }
 
     /** A file that was not copied to a new host must stop neither the member nor a command such as {@code pause}. */

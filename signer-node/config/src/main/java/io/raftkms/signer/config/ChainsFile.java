@@ -78,7 +78,7 @@ public final class ChainsFile {
             Optional<Network> network,
             Optional<String> addressPrefix,
             boolean guessVotes,
-            boolean stopOnForeignSignature) {}
+            Optional<Boolean> stopOnForeignSignature) {}
 
     /** @throws CommandException with every problem of the file, and its line and column */
     public static List<Chain> read(Path file) {
@@ -124,7 +124,7 @@ public final class ChainsFile {
                 network,
                 section.read(ChainSettings.ADDRESS_PREFIX),
                 section.value(ChainSettings.GUESS_VOTES),
-                section.value(ChainSettings.STOP_ON_FOREIGN_SIGNATURE)));
+                section.read(ChainSettings.STOP_ON_FOREIGN_SIGNATURE)));
     }
 
     /** No message repeats an address, since it may contain a password by mistake. */

@@ -31,6 +31,21 @@ class ConfigurationFileTest {
     @TempDir
     private Path home;
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "stop_on_foreign_signature = true, true", "stop_on_foreign_signature = false, false"})
+    void chainWithRpcStopsForASecondSignerUnlessThatIsTurnedOff(String line, boolean stops) throws Exception {
+        Path tmkms = resource("tmkms.toml");
+        String text =
+                Files.readString(tmkms).replace("[[chain]]\n", "[[chain]]\nrpc = 'http://node:1'\n" + line + "\n");
+
+        ChainSettings chain = valid(ConfigurationFile.parse(text, tmkms))
+                .configuration()
+                .chains()
+                .get(0);
+
+        assertThat(chain.commits().orElseThrow().stopOnForeignSignature()).isEqualTo(stops);
+    }
+
     @Test
     void readsTheFileOfARealTmkms() throws Exception {
         Path file = resource("tmkms.toml");
@@ -38,7 +53,17 @@ class ConfigurationFileTest {
         Configuration configuration = valid(ConfigurationFile.read(file)).configuration();
 
         assertThat(configuration.cluster()).isEmpty();
-        assertThat(configuration.chains()).containsExactly(new ChainSettings("tmkms-987", new KeyFormat.Hex(), false));
+        assertThat(configuration.chains())
+                .containsExactly(new ChainSettings(
+                        "tmkms-987",
+                        new KeyFormat.Hex(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(Path.of("state.json"))));
         ValidatorSettings validator = configuration.validators().get(0);
         assertThat(validator.address()).isEqualTo(new ValidatorAddress.Tcp(Optional.empty(), "127.0.0.1", 26659));
         assertThat(validator.secretKey()).isEqualTo(file.resolveSibling("connection.key"));

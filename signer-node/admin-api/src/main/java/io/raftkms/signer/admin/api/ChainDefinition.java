@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -33,6 +34,7 @@ import java.util.Set;
  * @param maxHeight the last height that is signed; null for no limit
  * @param rawBytes whether the network is {@link Network#ofRawBytes}. That network is always stored in this form, which
  *     members read that do not know the field {@code network}
+ * @param storedStop the setting {@code stop_on_foreign_signature} in the form that {@link #encodeStop} describes
  * @param removed whether the chain was removed; its definition stays, so that an older one cannot return
  * @param next the key that replaces {@code publicKey} when the chain does; null unless a rotation is pending
  * @param network the name of any other network; else null, and absent from the JSON. See {@link #namedNetwork}
@@ -50,7 +52,7 @@ public record ChainDefinition(
         boolean sharedKey,
         boolean rawBytes,
         boolean guessVotes,
-        boolean stopOnForeignSignature,
+        @JsonProperty("stop_on_foreign_signature") Boolean storedStop,
         boolean removed,
         NextKey next,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
@@ -149,6 +151,31 @@ public record ChainDefinition(
         return NetworkSetting.of(
                 Optional.ofNullable(network).map(NetworkSetting::named),
                 rawBytes ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Whether a second signer pauses the key. It does unless the operator has turned that off. */
+    public boolean stopOnForeignSignature() {
+        return namedStop().orElse(true);
+    }
+
+    /** The setting {@code stop_on_foreign_signature}; empty if the chain has none. */
+    public Optional<Boolean> namedStop() {
+        return decodeStop(storedStop);
+    }
+
+    static Optional<Boolean> decodeStop(Boolean stored) {
+        if (stored == null) {
+            return Optional.of(false);
+        }
+        return stored ? Optional.of(true) : Optional.empty();
+    }
+
+    /**
+     * The stored form of the setting: true for on, null for off, and false if nobody chose. Signed definitions of 0.3.1
+     * have false wherever nobody chose, so false cannot mean off. Its members refuse a new field, but read null as off.
+     */
+    static Boolean encodeStop(Optional<Boolean> named) {
+        return named.equals(Optional.of(false)) ? null : Boolean.valueOf(named.isPresent());
     }
 
     public KeyId key() {

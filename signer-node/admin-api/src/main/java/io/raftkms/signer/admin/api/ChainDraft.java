@@ -23,7 +23,7 @@ public final class ChainDraft {
     private Optional<Network> network = Optional.empty();
     private String addressPrefix;
     private boolean guessVotes;
-    private boolean stopOnForeignSignature;
+    private Optional<Boolean> stopOnForeignSignature = Optional.empty();
     private boolean removed;
     private NextKey next;
 
@@ -50,7 +50,7 @@ public final class ChainDraft {
         network = origin.namedNetwork();
         addressPrefix = origin.addressPrefix();
         guessVotes = origin.guessVotes();
-        stopOnForeignSignature = origin.stopOnForeignSignature();
+        stopOnForeignSignature = origin.namedStop();
         removed = origin.removed();
         next = origin.next();
     }
@@ -111,7 +111,8 @@ public final class ChainDraft {
         return this;
     }
 
-    public ChainDraft stopOnForeignSignature(boolean value) {
+    /** @param value empty for the default */
+    public ChainDraft stopOnForeignSignature(Optional<Boolean> value) {
         stopOnForeignSignature = value;
         return this;
     }
@@ -139,7 +140,7 @@ public final class ChainDraft {
                 sharedKey,
                 false,
                 guessVotes,
-                stopOnForeignSignature,
+                ChainDefinition.encodeStop(stopOnForeignSignature),
                 removed,
                 next,
                 network.map(Network::name).orElse(null),

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param validators the nodes on TCP, sorted
  * @param rpc the addresses without a path or a user name
  * @param maxHeights the different values of {@code max_height} of all its nodes, sorted; 0 stands for no limit
+ * @param stopOnForeignSignature as {@link ChainDefinition#storedStop}
  * @param network the name in the setting; null if there is none, and from older releases
  * @param addressPrefix null if it is unknown, or follows from the chain id
  * @param rpcCa the certificates of {@code rpc_ca} in PEM; null if there are none
@@ -31,7 +32,7 @@ public record FileChain(
         boolean sharedKey,
         boolean rawBytes,
         boolean guessVotes,
-        boolean stopOnForeignSignature,
+        Boolean stopOnForeignSignature,
         String network,
         String addressPrefix,
         String rpcCa) {
@@ -71,9 +72,7 @@ public record FileChain(
                 chain.sharedKey(),
                 chain.network().equals(Network.ofRawBytes()),
                 chain.guessVotes(),
-                chain.commits()
-                        .map(ChainSettings.CommitSettings::stopOnForeignSignature)
-                        .orElse(false),
+                ChainDefinition.encodeStop(chain.namedStop()),
                 chain.namedNetwork().map(Network::name).orElse(null),
                 chain.addressPrefix()
                         .filter(prefix -> !AddressPrefix.ofChainId(chain.id()).equals(Optional.of(prefix)))
@@ -119,7 +118,7 @@ public record FileChain(
                 .network(ChainDefinition.networkOf(network, rawBytes))
                 .addressPrefix(addressPrefix)
                 .guessVotes(guessVotes)
-                .stopOnForeignSignature(stopOnForeignSignature)
+                .stopOnForeignSignature(ChainDefinition.decodeStop(stopOnForeignSignature))
                 .definition();
     }
 }

@@ -132,7 +132,7 @@ final class ChainOptions implements GivenSettings {
             names = "--stop-on-foreign-signature",
             negatable = true,
             description = "Pause the key if a block shows that a signer outside this cluster has used the key."
-                    + " `chain add` turns this on for a new chain that has RPC.")
+                    + " This is the default, and needs RPC.")
     private Boolean stopOnForeignSignature;
 
     /** Refuses options that contradict each other. */
@@ -177,18 +177,8 @@ final class ChainOptions implements GivenSettings {
     }
 
     @Override
-    public boolean choosesStop() {
-        return stopOnForeignSignature != null;
-    }
-
-    @Override
     public boolean namesNodes() {
         return relays != null || validators != null;
-    }
-
-    @Override
-    public Optional<String> firstRelay() {
-        return orEmpty(relays).stream().map(GivenRelays::nameOf).findFirst();
     }
 
     @Override
@@ -228,7 +218,7 @@ final class ChainOptions implements GivenSettings {
                 .addressPrefix(addressPrefix == null && !noAddressPrefix ? chain.addressPrefix() : addressPrefix)
                 .guessVotes(Objects.requireNonNullElse(guessVotes, chain.guessVotes()))
                 .stopOnForeignSignature(
-                        Objects.requireNonNullElse(stopOnForeignSignature, chain.stopOnForeignSignature()))
+                        Optional.ofNullable(stopOnForeignSignature).or(chain::namedStop))
                 .removed(false)
                 .definition();
     }
@@ -291,7 +281,12 @@ final class ChainOptions implements GivenSettings {
                                 Stream.ofNullable(from.addressPrefix()).toList(),
                                 Stream.ofNullable(to.addressPrefix()).toList()),
                         flag("guess-votes", from.guessVotes(), to.guessVotes()),
-                        flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature()))
+                        from.namedStop().equals(to.namedStop())
+                                ? List.<String>of()
+                                : flag(
+                                        "stop-on-foreign-signature",
+                                        !to.stopOnForeignSignature(),
+                                        to.stopOnForeignSignature()))
                 .flatMap(List::stream)
                 .toList();
     }

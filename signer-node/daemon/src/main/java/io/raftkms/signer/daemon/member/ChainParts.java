@@ -12,6 +12,7 @@ import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
+import io.raftkms.signer.daemon.chain.TmkmsWatch;
 import io.raftkms.signer.daemon.chain.VotingShare;
 import io.raftkms.signer.daemon.missed.JournalCopies;
 import io.raftkms.signer.daemon.missed.MemberObserver;
@@ -30,7 +31,8 @@ record ChainParts(
         ProposalWatch proposals,
         VotingShare votingShare,
         MarkConfirmations confirmations,
-        PreparedNodes prepared) {
+        PreparedNodes prepared,
+        TmkmsWatch tmkms) {
     static ChainParts prepare(
             Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing, LinkParts links) {
         CommitWatch commits = new CommitWatch(
@@ -63,7 +65,9 @@ record ChainParts(
                         signing.readers(),
                         id -> isPrepared(id, keys, cluster),
                         System::nanoTime,
-                        ChainTasks.threads("prepared-reader")));
+                        ChainTasks.threads("prepared-reader")),
+                new TmkmsWatch(
+                        cluster.member(), startup.configuration().home(), cluster.data(), keys::chains, keys::ids));
     }
 
     /** On a thread of its own, because a late sample counts as a stall of the whole process. */
@@ -113,5 +117,10 @@ record ChainParts(
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);
         PeriodicCheck.start(
                 cluster.checks(), MarkConfirmations.CHECK_INTERVAL, "the confirmation of marks", confirmations::check);
+        if (cluster.settings().members().size() == 1) {
+            // On a thread of its own, because it waits for the disk and the ledger.
+            PeriodicCheck.startNow(
+                    startup.open().addScheduler("tmkms-watch"), pause, "the check for tmkms", tmkms::check);
+        }
     }
 }

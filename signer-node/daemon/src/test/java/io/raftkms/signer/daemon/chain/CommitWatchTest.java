@@ -315,6 +315,36 @@ class CommitWatchTest {
         assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 6));
     }
 
+    @Test
+    void ownVotesThatAreReadAgainAfterARollbackPauseNothing() {
+        member.commitAtOnce();
+        stops = true;
+        lookAt(FIRST);
+        signUntil(FIRST + 30);
+        lookAt(FIRST + 30);
+
+        for (long height = FIRST; height <= FIRST + 30; height++) {
+            lookAt(height);
+        }
+
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void nodeThatShowsARealSignatureUnderAnotherVotePausesNothing() {
+        signsWithAlarm();
+        ByteString real =
+                key.sign(precommit(FIRST, 0).signBytes(), Duration.ofSeconds(1)).join();
+        for (long height = SETTLED; height < SETTLED + 8; height++) {
+            node.signedIn(precommit(height, 120), real);
+        }
+
+        lookAt(SETTLED + 8);
+
+        assertThat(metrics.text()).contains(total("unknown", 8));
+        assertThat(member.submitted).isEmpty();
+    }
+
     static Stream<Named<Function<KeyId, List<Command>>>> returns() {
         Command pause = new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty(), true));
         Enrolment.Floor floor = new Enrolment.Floor(HeightRoundStep.endOf(SETTLED), Optional.empty());

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>validator nodes on unix sockets,
  *   <li>{@code rpc} addresses with a path, and their {@code rpc_ca},
- *   <li>the identity key of links, and the form in which keys and addresses are shown.
+ *   <li>the identity key of links, the state file of tmkms, and the form in which keys and addresses are shown.
  * </ul>
  *
  * <p>A removed chain is left out, even if the file has it; {@link RemovedChains} says when that ends.
@@ -88,7 +88,9 @@ public final class DefinedChains {
                         : Optional.of(new CommitSettings(rpc, authorities, chain.stopOnForeignSignature())),
                 chain.namedNetwork(),
                 chain.guessVotes(),
-                Optional.ofNullable(chain.addressPrefix()).or(() -> own.flatMap(ChainSettings::namedPrefix)));
+                Optional.ofNullable(chain.addressPrefix()).or(() -> own.flatMap(ChainSettings::namedPrefix)),
+                chain.namedStop(),
+                own.flatMap(ChainSettings::stateFile));
     }
 
     private static boolean mayHaveCredential(URI address) {

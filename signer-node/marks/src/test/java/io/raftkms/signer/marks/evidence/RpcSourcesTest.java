@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RpcSourcesTest {
@@ -21,12 +22,13 @@ class RpcSourcesTest {
             new ChainDraft("c", new RecordedKey(1).publicKey().hex(), null).relays(List.of(new RelayNode("host", 1)));
 
     @Test
-    void theUsualPortIsOptionalUntilASettingNeedsRpc() {
-        assertThat(sources().isOptional()).isTrue();
-
-        chain.stopOnForeignSignature(true);
-
+    void theUsualPortIsOptionalOnlyIfNoSettingNeedsRpc() {
+        assertThat(sources().stopOnForeignSignature()).isTrue();
         assertThat(sources().isOptional()).isFalse();
+
+        chain.stopOnForeignSignature(Optional.of(false));
+
+        assertThat(sources().isOptional()).isTrue();
     }
 
     @Test

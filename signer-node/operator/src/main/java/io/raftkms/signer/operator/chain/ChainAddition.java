@@ -9,7 +9,6 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -22,9 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +72,8 @@ public record ChainAddition(
                         run.environment().path(path), run.environment().directory(), key.threshold()));
         List<String> chosen = old.map(this::chosen).orElse(ids);
         KnownChains known = new KnownChains(run.cluster(), chosen);
+        // On its old port, the old signer could take the node back, for example after a reboot.
+        old.ifPresent(signer -> known.avoidPorts(signer.ports()));
         List<GivenKey> opened = new ArrayList<>();
         try {
             List<Step> steps = new ArrayList<>();
@@ -212,11 +211,12 @@ public record ChainAddition(
             } else {
                 wanted = settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
                 network = settings.chooseNetwork(wanted);
+                boolean hasRpc = !known.resolve(wanted).rpc().isEmpty();
+                // The default is written out, so that the chain keeps it after a rollback of the program.
                 wanted = new ChainDraft(wanted)
                         .network(network.network())
-                        .stopOnForeignSignature(wanted.stopOnForeignSignature()
-                                || (!settings.choosesStop()
-                                        && !known.resolve(wanted).rpc().isEmpty()))
+                        .stopOnForeignSignature(
+                                wanted.namedStop().or(() -> Optional.of(true).filter(on -> hasRpc)))
                         .definition();
             }
         } catch (IllegalArgumentException e) {
@@ -234,11 +234,6 @@ public record ChainAddition(
         if (given.isExpanded()) {
             notes.add("The file is an expanded key, so the members get shares with threshold " + given.threshold()
                     + ". Check that " + ConsensusAddress.of(given.publicKey()) + " is your validator's address.");
-        }
-        if (!exists && wanted.stopOnForeignSignature() && !settings.choosesStop()) {
-            notes.add(
-                    "The key is paused if the leader sees a second signer in a block (stop_on_foreign_signature = true)."
-                            + " This needs working RPC, and does not find every copy of the key.");
         }
         return new Step(before, wanted, added(chain, shown, notes, exists, known), given);
     }
@@ -294,14 +289,7 @@ public record ChainAddition(
                     .sharedKey(old.sharedKey() || nodes.size() > 1)
                     .definition();
         }
-        ChainDraft draft = new ChainDraft(old).sharedKey(false);
-        // A relay takes the place of a signer on the node's host, so the node can keep its port.
-        List<ValidatorAddress.Tcp> local = onLoopback(chain.nodes());
-        if (local.size() == 1 && settings.firstRelay().isPresent()) {
-            draft.relays(List.of(
-                    new RelayNode(settings.firstRelay().get(), local.get(0).port())));
-        }
-        return draft.definition();
+        return new ChainDraft(old).sharedKey(false).definition();
     }
 
     private Added added(
@@ -326,7 +314,6 @@ public record ChainAddition(
         }
         String next = null;
         if (enrolled.isEmpty() || sealed) {
-            sharedPort(chain, wanted, known).ifPresent(notes::add);
             // The old signer's home is often a copy, whose state files are outdated. With RPC they are not needed.
             boolean needsState =
                     !chain.stateFiles().isEmpty() && known.resolve(wanted).rpc().isEmpty();
@@ -338,14 +325,6 @@ public record ChainAddition(
                     Remedy.run("chain take-over").with(wanted.id()).withIf(needsState, "--state", chain.stateFiles()));
         }
         return new Added(wanted, already, known.nodeLines(wanted), notes, next, false);
-    }
-
-    private static Optional<String> sharedPort(IncomingChain chain, ChainDefinition wanted, KnownChains known) {
-        Set<Integer> oldPorts =
-                chain.tcpNodes().stream().map(ValidatorAddress.Tcp::port).collect(Collectors.toSet());
-        return new NodeSteps(known.resolve(wanted))
-                .sharedPort(oldPorts, known::proposePort)
-                .map(advice -> advice.at(known.file()).sentence());
     }
 
     private KeyPush.Result carryOut(List<Step> steps) {

@@ -48,7 +48,7 @@ public final class ChainText {
             lines.add("address_prefix = " + quoted(chain.addressPrefix()));
         }
         addFlag(lines, "guess_votes", chain.guessVotes());
-        addFlag(lines, "stop_on_foreign_signature", chain.stopOnForeignSignature());
+        chain.namedStop().ifPresent(stops -> lines.add("stop_on_foreign_signature = " + stops));
         return lines;
     }
 

@@ -3,7 +3,6 @@ package io.raftkms.signer.operator.chain;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The settings of a chain that the command line gives. A setting that is left out changes nothing. */
@@ -24,16 +23,10 @@ public interface GivenSettings {
      */
     NetworkChoice chooseNetwork(ChainDefinition chain);
 
-    /** Whether the operator has turned {@code stop_on_foreign_signature} on or off. */
-    boolean choosesStop();
-
     boolean namesNodes();
 
     /** Whether an option names the address of a node, which only one chain can have. */
     boolean namesAddress();
-
-    /** The name of the first relay that is given. */
-    Optional<String> firstRelay();
 
     /** The given options, for a command that repeats them. */
     List<String> words();

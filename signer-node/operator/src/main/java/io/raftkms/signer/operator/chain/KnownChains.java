@@ -62,7 +62,6 @@ final class KnownChains {
     private final Map<String, String> nodesInFiles = new HashMap<>();
 
     private final Set<Integer> portsInFiles = new HashSet<>();
-    private final Set<Integer> proposedPorts = new HashSet<>();
 
     /** Read on first use. */
     private LedgerReport ledger;
@@ -213,11 +212,9 @@ final class KnownChains {
                         .noneMatch(chain -> ChainChanges.nodes(chain).contains(node));
     }
 
-    /** A free port for advice. No other chain of this command gets it. */
-    int proposePort() {
-        int port = freePorts().next();
-        proposedPorts.add(port);
-        return port;
+    /** No relay gets one of these ports unless the operator names it. */
+    void avoidPorts(Collection<Integer> ports) {
+        portsInFiles.addAll(ports);
     }
 
     /** The node of a chain that is added again still listens on its port. */
@@ -272,7 +269,6 @@ final class KnownChains {
      */
     private Iterator<Integer> freePorts() {
         Set<Integer> used = new HashSet<>(portsInFiles);
-        used.addAll(proposedPorts);
         planned.values().forEach(chain -> chain.relays().forEach(node -> used.add(node.port())));
         return IntStream.iterate(FIRST_RELAY_PORT, port -> port + 1)
                 .filter(port -> !used.contains(port))
@@ -340,7 +336,7 @@ final class KnownChains {
             warnings.add("A node on noise:// accepts only one identity. Every member needs the same identity"
                     + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
-        if (chain.stopOnForeignSignature() && resolve(chain).rpc().isEmpty()) {
+        if (chain.namedStop().orElse(false) && resolve(chain).rpc().isEmpty()) {
             warnings.add("stop_on_foreign_signature has no effect without rpc.");
         }
         return warnings;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.chain;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
@@ -13,13 +12,9 @@ import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -111,31 +106,11 @@ public final class NodeSteps {
     public List<String> warnings() {
         return chain.relays().stream()
                 .filter(node -> !KnownChains.isOwnPort(node.port()))
-                .map(node -> "The old signer may use port " + node.port() + " too. " + danger(node) + ".")
+                .map(node -> "The old signer may use port " + node.port() + " too. If that signer is started again, it"
+                        + " can take the node from relay " + node.relay()
+                        + " and double-sign. To prevent that, give the"
+                        + " relay a different port before the takeover.")
                 .toList();
-    }
-
-    /** A warning if a relay has a port that the old signer is known to dial, with the command that changes the port. */
-    public Optional<Advice> sharedPort(Set<Integer> oldPorts, IntSupplier freePort) {
-        List<String> moved = new ArrayList<>();
-        Map<Integer, Integer> newPorts = new HashMap<>();
-        for (RelayNode node : chain.relays()) {
-            int port = oldPorts.contains(node.port())
-                    ? newPorts.computeIfAbsent(node.port(), old -> freePort.getAsInt())
-                    : node.port();
-            moved.addAll(List.of("--relay", new RelayNode(node.relay(), port, node.rpcPort()).text()));
-        }
-        return chain.relays().stream()
-                .filter(node -> oldPorts.contains(node.port()))
-                .findFirst()
-                .map(node -> Advice.of(
-                        "warning: the old signer uses port " + node.port() + " too. " + danger(node) + ": ",
-                        Remedy.run("chain set").with(chain.id(), moved).asOptional()));
-    }
-
-    private static String danger(RelayNode node) {
-        return "If that signer is started again, it can take the node from relay " + node.relay()
-                + " and double-sign. To prevent that, give the relay a different port before the takeover";
     }
 
     public List<NodeLine> lines() {

@@ -1,9 +1,11 @@
 package io.raftkms.signer.operator.chain;
 
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.keys.HorcruxConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -37,6 +39,19 @@ interface OldSigner {
 
     /** Reads one of the {@link #chainIds}. Its failure concerns no other chain. */
     IncomingChain chain(String id);
+
+    /** The TCP ports on which it dials the nodes of all chains that can be read. */
+    default List<Integer> ports() {
+        List<Integer> ports = new ArrayList<>();
+        for (String id : chainIds()) {
+            try {
+                chain(id).tcpNodes().forEach(node -> ports.add(node.port()));
+            } catch (CommandException unreadable) {
+                // The chain is refused with this cause if it is to be added.
+            }
+        }
+        return ports;
+    }
 
     /**
      * Finds a key of a home that was copied from another host, or out of a container. Never use this for a state file,

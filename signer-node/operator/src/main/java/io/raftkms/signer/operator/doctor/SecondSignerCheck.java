@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Recommends {@code stop_on_foreign_signature} for each chain that has RPC. It never fails. */
+/** Names each chain with RPC on which {@code stop_on_foreign_signature} is turned off. It never fails. */
 final class SecondSignerCheck {
     private SecondSignerCheck() {}
 
@@ -35,7 +35,7 @@ final class SecondSignerCheck {
         return chain.definition().isPresent()
                 ? Advice.of(Remedy.run("chain set").with(chain.id(), "--stop-on-foreign-signature"))
                 : Advice.of(
-                        "on every member, add stop_on_foreign_signature = true to its [[chain]] table, and run: ",
+                        "on every member, delete stop_on_foreign_signature = false from its [[chain]] table, and run: ",
                         Remedy.run("reload").onEveryMember());
     }
 }

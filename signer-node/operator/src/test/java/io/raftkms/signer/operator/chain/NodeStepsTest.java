@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,16 +70,8 @@ class NodeStepsTest {
 
     @Test
     void portOfTheOldSignerIsWarnedOf() {
-        NodeSteps steps = steps("hub-1", null, 26_658);
-
-        assertThat(steps.warnings()).hasSize(1);
-        assertThat(steps.sharedPort(Set.of(1), () -> 27_101)).isEmpty();
-        assertThat(steps.sharedPort(Set.of(26_658), () -> 27_101)
-                        .orElseThrow()
-                        .remedies()
-                        .get(0)
-                        .arguments())
-                .containsExactly("hub-1", "--relay", "r:27101,rpc=9");
+        assertThat(steps("hub-1", null, 26_658).warnings()).hasSize(1);
+        assertThat(steps("hub-1", null, 27_101).warnings()).isEmpty();
     }
 
     private static NodeSteps steps(String id, String network, int port) {

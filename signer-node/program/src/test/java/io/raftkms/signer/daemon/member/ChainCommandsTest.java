@@ -286,7 +286,7 @@ class ChainCommandsTest {
                 id = "hsm"
                 [[validator]]
                 chain_id = "hub"
-                addr = "tcp://127.0.0.1:3"
+                addr = "tcp://127.0.0.1:27101"
                 max_height = "500"
                 [[validator]]
                 chain_id = "zone"
@@ -306,6 +306,11 @@ class ChainCommandsTest {
                 Files.readString(directory.resolve("tmkms.toml"))
                         .replace("path = ", "public_key = \"" + KEY_1 + "\"\npath = "));
         assertThat(refused("chain add hub --from wrong.toml --yes", 22)).contains("but public_key is " + KEY_1);
+        assertThat(works("chain add zone --from tmkms.toml --relay host --dry-run"))
+                .as("tmkms dials 27101 for another chain")
+                .contains("127.0.0.1:27102");
+        assertThat(works("chain add hub --from tmkms.toml --relay host:27101 --dry-run"))
+                .contains("127.0.0.1:27101");
         Run run = run("chain add --from tmkms.toml --relay host --yes");
 
         assertThat(run.exitCode()).isEqualTo(22);
@@ -316,7 +321,10 @@ class ChainCommandsTest {
         giveBothKeys();
         assertThat(works("chain add hsm --from tmkms.toml --relay host --public-key " + KEY_1))
                 .contains("Its key is in a device");
-        assertThat(works("chain export")).contains("[\"host:3\"]", "max_height = \"500\"", "host:27101", "host:27102");
+        assertThat(works("chain export"))
+                .contains("max_height = \"500\"", "host:27102", "host:27103", "host:27104")
+                .as("the port of tmkms")
+                .doesNotContain("host:27101");
     }
 
     @Test

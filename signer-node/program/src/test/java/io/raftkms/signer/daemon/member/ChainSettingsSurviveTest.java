@@ -90,7 +90,7 @@ class ChainSettingsSurviveTest {
     }
 
     private static Object otherValue(RecordComponent component) throws IOException {
-        if (component.getType() == boolean.class) {
+        if (component.getType() == boolean.class || component.getType() == Boolean.class) {
             return true;
         }
         return switch (component.getName()) {

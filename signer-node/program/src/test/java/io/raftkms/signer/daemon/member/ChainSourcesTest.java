@@ -13,6 +13,7 @@ import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -73,7 +74,7 @@ class ChainSourcesTest {
     }
 
     @Test
-    void onlyANewChainWithRpcStopsForASecondSignerAndDoctorRecommendsIt() throws Exception {
+    void chainStopsForASecondSignerUnlessThatIsTurnedOffAndDoctorRecommendsIt() throws Exception {
         scene = new StatusScene(directory, 1, "").start();
         String add = "chain add --key key --yes --relay host ";
         works(add + "on --relay host");
@@ -81,11 +82,16 @@ class ChainSourcesTest {
         works(add + "blind --no-relay-rpc");
         works(add + "off --no-stop-on-foreign-signature");
         works(add + "off");
+        works("chain set blind --relay-rpc 1");
+        works("chain set off --guess-votes");
+        Path exported = Files.writeString(directory.resolve("chains.toml"), works("chain export"));
+        works("chain apply --yes " + exported);
+        works("chain adopt");
 
         assertThat(defined().values())
                 .filteredOn(ChainDefinition::stopOnForeignSignature)
                 .extracting(ChainDefinition::id)
-                .containsExactly("on");
+                .containsExactly("blind", CHAIN, "on");
         Run doctor = run("doctor");
         List<String> advice = doctor.out()
                 .lines()
@@ -95,6 +101,17 @@ class ChainSourcesTest {
         scene.follow(advice.get(0));
         assertThat(defined().get("off").stopOnForeignSignature()).isTrue();
         assertThat(run("doctor").exitCode()).isEqualTo(doctor.exitCode());
+    }
+
+    @Test
+    void explicitFalseInTheFileSurvivesTheAdoption() throws Exception {
+        scene = new StatusScene(directory, 1, "");
+        scene.setOnChain("stop_on_foreign_signature = false");
+        scene.start();
+
+        works("chain adopt");
+
+        assertThat(defined().get(CHAIN).stopOnForeignSignature()).isFalse();
     }
 
     @Test

@@ -56,7 +56,7 @@ class CopiedKeyTest {
         chain.times(genesis::plusSeconds);
         copySignsUntil(480);
         moveTo(newest);
-        scene.setOnChain("rpc = \"" + chain.uri() + "\"\nstop_on_foreign_signature = true");
+        scene.setOnChain("rpc = \"" + chain.uri() + "\"");
         scene.start();
     }
 
