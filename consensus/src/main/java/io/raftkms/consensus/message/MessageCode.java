@@ -1282,8 +1282,9 @@ public enum MessageCode implements ProblemCode {
             "Another signer uses an enrolled key",
             "A commit on the chain contains a valid signature by an enrolled key, but this cluster did not create"
                     + " the signature. Either the key was copied or the old signer is still running, so the"
-                    + " validator can double-sign. If stop_on_foreign_signature is set, the key is paused on all"
-                    + " members. If the chain has an `rpc` setting, the cluster raises the high-water mark each time"
+                    + " validator can double-sign. Unless stop_on_foreign_signature is false, the key is paused on all"
+                    + " members. A single member also pauses the key if tmkms writes its state file again."
+                    + " If the chain has an `rpc` setting, the cluster raises the high-water mark each time"
                     + " it finds a newer signature by the other signer.",
             "Pause the chain with `raftkms pause --chain-id CHAIN_ID` on any member. Then find the other signer,"
                     + " and stop it permanently. Before you resume, wait for three new blocks and run"
