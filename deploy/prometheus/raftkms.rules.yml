@@ -335,7 +335,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: a standby node is down or behind, so it cannot take over. Run `sudo raftkms status` to see the host and the fix."
+          summary: "{{ $labels.chain }}: a standby node is down, behind or voting badly. Run `sudo raftkms status` to see the host and the fix."
 
       - alert: RaftkmsLinkDown
         expr: >-

@@ -310,7 +310,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: a standby node is down or behind, so it cannot take over. Run `sudo raftkms status` to see the host and the fix."
+              summary: "one: a standby node is down, behind or voting badly. Run `sudo raftkms status` to see the host and the fix."
 
   - name: "RaftkmsCommitCheckLags: one chain lags under two leaders in turn, another catches up"
     interval: 15s

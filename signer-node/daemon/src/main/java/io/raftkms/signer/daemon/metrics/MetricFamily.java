@@ -36,7 +36,7 @@ public enum MetricFamily {
     STANDBY_NODES_UNFIT(
             MetricType.GAUGE,
             "raftkms_standby_nodes_unfit",
-            "Validator nodes that are down or behind while another node of the chain signs",
+            "Validator nodes that are down, behind or voting badly while another node of the chain signs",
             "chain"),
     LAST_SIGNED_HEIGHT(
             MetricType.GAUGE,
