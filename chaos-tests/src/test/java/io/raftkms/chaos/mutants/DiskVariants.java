@@ -21,7 +21,6 @@ final class DiskVariants {
 
     static List<Variant> all() {
         Scene restart = new StoppedAndStarted();
-        Trial storms = new RandomStorms();
         return List.of(
                 new Variant(
                         "acknowledges-unsynced",
@@ -30,13 +29,13 @@ final class DiskVariants {
                                 RATIS + "RaftGate.java",
                                 "new FsyncedReplies(durable::index,",
                                 "new FsyncedReplies(() -> Long.MAX_VALUE,")),
-                        storms,
+                        new RandomStorms(),
                         Set.of(Finding.S2)),
                 new Variant(
                         "trusts-flush-index",
                         "Ratis commits and applies by its own flush index, also while a truncation is pending.",
                         List.of(new Edit(RATIS + "DurableLog.java", "return index();", "return super.get();")),
-                        storms,
+                        new StalledFsyncs(),
                         Set.of(Finding.S2)),
                 new Variant(
                         "mark-not-in-snapshots",
