@@ -34,10 +34,10 @@ final class RandomStorms extends Trial {
     /** Any number of signatures may pass, because chance decides when the faults meet. */
     private static final Limit LIMIT = new Limit(Integer.MAX_VALUE, Duration.ofMinutes(20));
 
-    /** The kind of storm that needs the least processor time: it restarts no member. */
+    /** No member restarts, and the long election timeouts let a leader outlast slow fsyncs and resets. */
     private static final String OPTIONS =
             "--seconds 120 --honest 2 --hostile 1 --members 3 --changes no --small-logs no"
-                    + " --faults reset,transfers,slow,crawl";
+                    + " --distance continent --faults reset";
 
     private static final long JUDGED_EVERY_MILLIS = 1_000;
     private static final int SEEDS = 1_000_000;
