@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Kinds of faults, by their words in scripts. */
@@ -385,6 +386,12 @@ public enum Fault implements FaultKind {
          */
         private static final String PROBE = ".probe-";
 
+        /**
+         * The files in {@code given-shares}. After a failed write, the member gives no signature share. No signature waits
+         * for their fsync.
+         */
+        private static final Pattern GIVEN_SHARES = Pattern.compile("[0-9a-f]{64}");
+
         private static final Duration END = Duration.ofSeconds(30);
 
         private static final long POLL_MILLIS = 20;
@@ -441,6 +448,7 @@ public enum Fault implements FaultKind {
         /** On a full disk, a starting member also keeps its lock without the process id in it, and waits for space. */
         private boolean endsAMember(String file) {
             return EXEMPT.stream().noneMatch(file::startsWith)
+                    && !GIVEN_SHARES.matcher(file).matches()
                     && !(error == DiskError.ENOSPC && (file.startsWith(PROBE) || file.equals("lock")));
         }
     }
