@@ -38,6 +38,8 @@ final class Readers {
             entry("signer.home.HomeProcess", "/proc, from the kernel"),
             entry("signer.home.OwnProgram", "/proc, from the kernel"),
             entry("signer.daemon.chain.HostLoad", "/proc, from the kernel"),
+            entry("signer.daemon.chain.TmkmsWatch", "hands the bytes to StateFile"),
+            entry("signer.operator.doctor.NodeKeyFiles", "matches the first bytes of a file against a pattern"),
             entry("signer.daemon.relay.RelayAdmin", "the name of its host, from the kernel"),
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.home.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
