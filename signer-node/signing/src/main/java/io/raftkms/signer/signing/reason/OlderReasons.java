@@ -33,6 +33,7 @@ public final class OlderReasons {
             row("sign bytes do not decode", ReasonCode.MALFORMED),
             row("the chain has not confirmed", ReasonCode.UNCONFIRMED),
             row("another vote was reserved", ReasonCode.GUESSED),
+            row("the mark was lowered", ReasonCode.ABOVE_OLD_MARK),
             row("this link signs on chain", ReasonCode.WRONG_CHAIN),
             row("height \\d+ is above max_height", ReasonCode.ABOVE_MAX_HEIGHT),
             row("chain \\S+ has a node of ", ReasonCode.WRONG_NETWORK),
