@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -187,9 +188,34 @@ public record NextStep(
                 wasLowered() ? resolved() : aboveChain().orElseGet(() -> reason.advice(situation));
             // The last heights below the mark still have their reservations, so a new block conflicts with them.
             case CONFLICT, ROUND_REGRESSION, STEP_REGRESSION ->
-                aboveChain().filter(any -> asksForClosedHeight()).orElseGet(() -> naming(reason.advice(situation)));
+                aboveChain()
+                        .filter(any -> asksForClosedHeight())
+                        .or(this::stuckAtPrevote)
+                        .orElseGet(() -> naming(reason.advice(situation)));
             default -> naming(reason.advice(situation));
         };
+    }
+
+    /**
+     * CometBFT counts prevotes only when one arrives after its own prevote step. A node that had them all before, with the
+     * key's earlier prevote among them, stays in that step, and replays the same order from its WAL.
+     *
+     * <p>The steps change no mark, so the key still signs no second prevote. The node has signed nothing in that WAL at this
+     * round, and gets every vote in it from its peers again.
+     */
+    private Optional<Advice> stuckAtPrevote() {
+        HeightRoundStep mark = key.mark().position();
+        boolean stuck = isHalted()
+                && key.unconfirmed() != null
+                && mark.step() == Step.PREVOTE
+                && situation.request().asked().equals(Optional.of(mark));
+        return Optional.of(Advice.of("keep the mark: the key has cast its prevote at " + mark + ", and signs again when"
+                        + " the node moves on. If the node's /consensus_state stays at " + mark.height() + "/"
+                        + mark.round()
+                        + "/4 with more than two thirds of the prevotes, it has received them too early to count them."
+                        + " Then start it once without its WAL and peers: see"
+                        + " docs/troubleshoot.md#if-the-node-stays-at-the-prevote-step"))
+                .filter(any -> stuck);
     }
 
     private boolean asksForClosedHeight() {

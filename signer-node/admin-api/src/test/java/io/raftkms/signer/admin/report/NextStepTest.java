@@ -121,6 +121,17 @@ class NextStepTest {
         assertThat(advice.contains("slashed")).isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @CsvSource({"halted unconfirmed prevoted, true", "rpc unconfirmed prevoted, false", "halted prevoted, false"})
+    void haltAtAnImportedPrevoteLeadsToTheNodesCure(String facts, boolean stuck) {
+        Advice advice = table(NEWEST + 1, facts).afterRefusal(ReasonCode.STEP_REGRESSION);
+
+        assertThat(advice.sentence().contains("#if-the-node-stays-at-the-prevote-step"))
+                .isEqualTo(stuck);
+        assertThat(advice.sentence().contains("nothing to do")).isEqualTo(!stuck);
+        assertThat(advice.remedies()).isEmpty();
+    }
+
     @Test
     void haltedChainIsNotPromisedToReachTheMark() {
         assertThat(table(560, "halted rolledback").halted(false).sentence())
@@ -166,7 +177,9 @@ class NextStepTest {
         Function<String, Boolean> flag = word -> facts.contains(word) ? true : null;
         boolean halted = facts.contains("halted");
         boolean rpc = halted || facts.contains("rpc");
-        HeightRoundStep mark = HeightRoundStep.endOf(height);
+        HeightRoundStep mark = facts.contains("prevoted")
+                ? new HeightRoundStep(height, 0, Step.PREVOTE)
+                : HeightRoundStep.endOf(height);
         KeyReport key = new KeyReport(
                 "one",
                 "ed25519",
