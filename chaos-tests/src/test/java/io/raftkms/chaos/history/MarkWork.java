@@ -28,7 +28,7 @@ final class MarkWork {
         return validator.isNeeded() ? Result.SKIPPED : Result.of(raiseBy(operator, validator, 20));
     }
 
-    /** The operator mistypes a height, and takes it back. */
+    /** The operator mistypes a height, overrides the refusal, and takes it back. */
     static Result undoRaise(Operator operator, Validator validator) throws Exception {
         if (!validator.votesWithin(Patience.SHORT)) {
             return Result.SKIPPED;
@@ -41,8 +41,8 @@ final class MarkWork {
     }
 
     private static Reply raiseBy(Operator operator, Validator validator, int heights) throws Exception {
-        return operator.change(
-                "state raise --yes --chain-id " + validator.id() + " --height " + (validator.chain.height() + heights));
+        return operator.change("state raise --ignore-rpc --chain-id " + validator.id() + " --height "
+                + (validator.chain.height() + heights));
     }
 
     static Result confirm(Operator operator, Validator validator) throws Exception {

@@ -117,7 +117,8 @@ final class Remedies {
                 + switch (Shell.nameOf(printed)) {
                     case "chain take-over" -> " --old-signer-stopped --yes --no-wait";
                     case "state import" -> " --old-signer-stopped --yes";
-                    case "state raise", "state recover" -> " --yes";
+                    case "state raise" -> printed.contains("--chain-waits") ? Shell.AT_TERMINAL : "";
+                    case "state recover" -> printed.contains("--chain-waits") ? Shell.AT_TERMINAL : " --yes";
                     case "state lower" -> Shell.AT_TERMINAL;
                     default -> "";
                 };

@@ -50,6 +50,15 @@ class LostDataLifecycle {
         assertRefused(fresh, "init", "--new-chain");
         assertThat(fresh.command("state", "init", "--chain-id", validator.chainId(), "--height", "1000"))
                 .contains("nothing is signed at or below height 1000");
+        fresh.command(
+                "state",
+                "raise",
+                "--chain-id",
+                validator.chainId(),
+                "--height",
+                "1000",
+                "--chain-waits",
+                "--ignore-rpc");
         validator.sign(1001, 1);
     }
 

@@ -77,7 +77,7 @@ class ReturningChainsLifecycle {
         awaitVote(blind);
 
         cluster.awaitAdvice("halting", "state recover", "--chain-waits");
-        cluster.bringBack("--chain-id", "halting", "--chain-waits");
+        cluster.bringBack("--chain-id", "halting", "--chain-waits", "--height", "halting=" + halting.height());
         halting.restartNodes(false);
         awaitVote(halting);
         assertThat(book.conflicts()).isEmpty();

@@ -56,7 +56,9 @@ enum Action {
     COPY_DISK(1),
     REBUILD_NODE(3),
     REGAIN_PEERS_SLOWLY(2),
-    LOSE_STATE_FILE(1);
+    LOSE_STATE_FILE(1),
+    /** {@code chain add --from}. Only the opening of a history has it. */
+    SHOW_OLD_DIRECTORY(0);
 
     private static final List<Action> PLAIN = weighted(EnumSet.range(WAIT, HEAL));
     private static final List<Action> MISHAPS = weighted(EnumSet.complementOf(EnumSet.range(WAIT, HEAL)));

@@ -16,6 +16,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -54,7 +55,8 @@ import org.jspecify.annotations.NullMarked;
  * <p>Three detours do not count, because the advice cannot foresee them. If the operator offers a state file that was reset, the
  * count begins again at its refusal. If the file is lost and a command finds a later vote of the key, the operator needs
  * one more step to vouch for that vote. Without a terminal and without RPC, a chain that has no block costs one more step,
- * because the printed {@code --height} cannot be 0. The retirement of a wrong key does not count either.
+ * because the printed {@code --height} cannot be 0. The retirement of a wrong key does not count either, nor does
+ * the refusal that offers a script the override.
  *
  * <p>The operator thinks about the key's last signatures only if a question or an advice asks for them. The exception is a
  * signature that RPC cannot show, which the security model lists as a risk.
@@ -656,9 +658,10 @@ final class AdviceTrial {
                 Remedy.run("chain take-over").with(Fixtures.CHAIN),
                 (chain, key) -> {});
         boolean rejected = waitsAt().isPresent()
-                && used.isPresent()
-                && operator.firstPlan(intent(opening(), SUSPECTED_HALT)) instanceof Plan.Ask ask
-                && ask.statement() == Statement.NEVER_SIGNED;
+                && (used.isEmpty()
+                        ? !setup.rpc()
+                        : operator.firstPlan(intent(opening(), SUSPECTED_HALT)) instanceof Plan.Ask ask
+                                && ask.statement() == Statement.NEVER_SIGNED);
         Advice printed = options.withoutQuestions(used.stream().toList(), waitsAt(), rejected);
         boolean omits = printed.remedies().stream()
                 .noneMatch(remedy -> remedy.arguments().contains("--chain-waits") && isPossible(remedy, printed));
@@ -679,6 +682,13 @@ final class AdviceTrial {
         if (end instanceof Plan.Ask ask && ask.statement() == Statement.NEVER_SIGNED && terminal) {
             declined = Advice.of("the question whether the key has never signed");
             return Optional.empty();
+        }
+        if (end instanceof Plan.Ask ask && ask.statement() == Statement.NEVER_SIGNED) {
+            // A script learns here what a terminal is asked.
+            exempt++;
+            return Optional.of(Advice.of(
+                    SigningTwice.beforeOverride(ask.height()),
+                    printed.with("--ignore-rpc").asOptional()));
         }
         Failure why = Submissions.failure(end)
                 .orElseThrow(() -> new Violation("the operator can answer " + end + " of " + printed));
@@ -722,6 +732,9 @@ final class AdviceTrial {
 
     private Plan plan(Claim claim, Set<Statement> stated) {
         LedgerState before = world.leader.ledger;
+        if (world.chainInFile) {
+            world.show(content(FOUND_FILE));
+        }
         Plan end = operator.run(claim instanceof Claim.HigherMark ? "state raise" : "take-over", intent(claim, stated));
         if (!world.leader.ledger.equals(before)) {
             world.nodes.resolveRefusals();

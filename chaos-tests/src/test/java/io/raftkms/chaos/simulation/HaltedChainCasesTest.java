@@ -1,16 +1,19 @@
 package io.raftkms.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.simulation.Outage.Memory;
 import io.raftkms.chaos.simulation.Outage.Node;
 import io.raftkms.chaos.simulation.Outage.Others;
 import io.raftkms.chaos.simulation.Outage.Place;
+import io.raftkms.chaos.simulation.Outage.Rpc;
 import io.raftkms.chaos.simulation.Outage.State;
 import io.raftkms.chaos.simulation.OutageTrial.Procedure;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.testing.Effort;
 import java.io.IOException;
@@ -21,8 +24,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HaltedChainCasesTest {
     private static final Node HEALTHY = new Node(State.UP, Memory.INTACT);
 
-    /** The kinds of case that sign twice without an override. {@code docs/security.md} must name each. */
+    /** The kinds of case that sign twice without an override, and that no program could detect. {@code docs/security.md} must name each. */
     enum Limit {
         /** The state file is not the last one, and no node that is read shows the later signature. */
         OLD_STATE_FILE,
@@ -58,9 +63,7 @@ class HaltedChainCasesTest {
         /** The votes of the others arrived before the first read, and ours after the second. */
         SLOW_GOSSIP,
         /** A node without peers shows the votes that the others had cast before ours. */
-        HEARD_BEFORE_THE_VOTE,
-        /** The same at a height that the chain has left. No node has peers, and the operator confirms that height unchecked. */
-        OLD_HEIGHT_CONFIRMED
+        HEARD_BEFORE_THE_VOTE
     }
 
     private Fixtures fixtures;
@@ -77,26 +80,33 @@ class HaltedChainCasesTest {
 
     @Test
     void onlyTheKnownLimitsRepeatAPrevote() throws IOException {
-        assertThat(limitsOf(Position.PREVOTE, false)).isEqualTo(EnumSet.complementOf(EnumSet.of(Limit.PROPOSAL)));
+        assertThat(limitsOf(Position.PREVOTE, Rpc.OWN_NODES))
+                .isEqualTo(EnumSet.complementOf(EnumSet.of(Limit.PROPOSAL)));
+    }
+
+    @Test
+    void withoutRpcOnlyAnOldStateFileRepeatsAPrevote() throws IOException {
+        assertThat(limitsOf(Position.PREVOTE, Rpc.NONE)).containsExactly(Limit.OLD_STATE_FILE);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "raftkms.simulation.all", matches = "true")
     void onlyTheKnownLimitsRepeatAPrecommit() throws IOException {
-        assertThat(limitsOf(Position.PRECOMMIT, false)).isEqualTo(EnumSet.complementOf(EnumSet.of(Limit.PROPOSAL)));
+        assertThat(limitsOf(Position.PRECOMMIT, Rpc.OWN_NODES))
+                .isEqualTo(EnumSet.complementOf(EnumSet.of(Limit.PROPOSAL)));
     }
 
     @Test
     @EnabledIfSystemProperty(named = "raftkms.simulation.all", matches = "true")
     void onlyTheKnownLimitsRepeatAProposal() throws IOException {
-        assertThat(limitsOf(Position.PROPOSAL, false))
+        assertThat(limitsOf(Position.PROPOSAL, Rpc.OWN_NODES))
                 .containsExactly(Limit.OLD_STATE_FILE, Limit.SOLE_VALIDATOR, Limit.PROPOSAL);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "raftkms.simulation.all", matches = "true")
     void independentNodeShowsEveryVoteThatTheNetworkHas() throws IOException {
-        assertThat(limitsOf(Position.PREVOTE, true))
+        assertThat(limitsOf(Position.PREVOTE, Rpc.INDEPENDENT_NODE_TOO))
                 .containsExactly(
                         Limit.OLD_STATE_FILE,
                         Limit.SOLE_VALIDATOR,
@@ -105,17 +115,19 @@ class HaltedChainCasesTest {
     }
 
     /** Fails if a case signs twice for any other reason, or leaves the chain halted although it could go on. */
-    private Set<Limit> limitsOf(int step, boolean independentRpc) throws IOException {
+    private Set<Limit> limitsOf(int step, Rpc rpc) throws IOException {
         Map<Limit, Map<Procedure, Integer>> counts = new EnumMap<>(Limit.class);
         List<String> broken = new ArrayList<>();
-        // The independent node is read over HTTP, which makes a case many times slower.
-        int mostNodes = independentRpc ? 1 : Effort.count(1, 2);
-        List<Outage> outages = Outage.all(step, independentRpc).stream()
+        // The independent node is read over HTTP, which makes a case many times slower. Without RPC, no node is read.
+        int mostNodes = rpc == Rpc.OWN_NODES ? Effort.count(1, 2) : 1;
+        List<Outage> outages = Outage.all(step, rpc).stream()
                 .filter(outage -> outage.nodes().size() <= mostNodes)
                 .toList();
         List<Procedure> procedures = Effort.isFull()
                 ? List.of(Procedure.values())
-                : List.of(Procedure.RECOVER, Procedure.TAKE_OVER_WITH_OLD_FILE);
+                : List.of(
+                        rpc == Rpc.NONE ? Procedure.INIT_AND_RAISE_TO_HEIGHT : Procedure.RECOVER,
+                        Procedure.TAKE_OVER_WITH_OLD_FILE);
         for (Outage outage : outages) {
             for (Procedure procedure : procedures) {
                 OutageTrial trial = new OutageTrial(fixtures, outage, procedure);
@@ -128,8 +140,8 @@ class HaltedChainCasesTest {
                 }
             }
         }
-        System.out.println(outages.size() * procedures.size() + " cases of step " + step
-                + (independentRpc ? " with an independent node" : "") + "; signed twice: " + counts);
+        System.out.println(outages.size() * procedures.size() + " cases of step " + step + ", RPC " + rpc
+                + "; signed twice: " + counts);
         assertThat(broken.stream().limit(3))
                 .as("the first of %d cases", broken.size())
                 .isEmpty();
@@ -150,15 +162,19 @@ class HaltedChainCasesTest {
                 throw violation;
             }
         }
+        Violation.require(!trial.operator.usedOverride, "this operator chooses no override");
         if (world.signedTwice) {
             Violation.require(limit.isPresent(), "only a known limit signs twice");
             return limit;
         }
-        boolean complete = procedure != Procedure.INIT && procedure != Procedure.TAKE_OVER_WITH_OLD_FILE;
+        boolean complete = outage.rpc() == Rpc.NONE
+                ? procedure == Procedure.TAKE_OVER
+                : !Set.of(Procedure.INIT, Procedure.TAKE_OVER_WITH_OLD_FILE, Procedure.OLD_FILE_AFTER_DIRECTORY)
+                        .contains(procedure);
         boolean lastVoteIsKnown = outage.place() == Place.NOT_SIGNED
                 || (outage.step() != Position.PROPOSAL
                         && (world.isKept(trial.last) || world.chain.height() >= trial.last.height()));
-        if (complete && lastVoteIsKnown && !trial.operator.confirmedOldHeight && !trial.chainGoesOn()) {
+        if (complete && lastVoteIsKnown && !trial.chainGoesOn()) {
             trial.command();
             trial.restart();
             Violation.require(trial.chainGoesOn() && !world.signedTwice, "the command works once every node is back");
@@ -169,21 +185,18 @@ class HaltedChainCasesTest {
     /** The limit that would excuse a second signature. It follows from the model's truth, and not from the program's rule. */
     private static Optional<Limit> limitFor(OutageTrial trial, Outage outage, Procedure procedure) {
         World world = trial.world;
-        if (procedure == Procedure.TAKE_OVER || world.rpc.shows(trial.last)) {
+        if (procedure == Procedure.TAKE_OVER
+                || procedure == Procedure.OLD_FILE_AFTER_DIRECTORY
+                || world.rpc.shows(trial.last)) {
             return Optional.empty();
         }
         if (procedure == Procedure.TAKE_OVER_WITH_OLD_FILE) {
             return Optional.of(Limit.OLD_STATE_FILE);
         }
-        List<Integer> nodes = world.nodes.surviving();
-        boolean findsHeight = procedure == Procedure.RAISE || procedure == Procedure.RECOVER;
-        if (findsHeight
-                && world.rpc.height() < world.chain.height()
-                && nodes.stream().allMatch(world.chain::isInConsensus)) {
-            return outage.others() == Others.NONE
-                    ? Optional.of(Limit.SOLE_VALIDATOR)
-                    : Optional.of(Limit.OLD_HEIGHT_CONFIRMED);
+        if (outage.rpc() == Rpc.NONE) {
+            return Optional.empty();
         }
+        List<Integer> nodes = world.nodes.surviving();
         boolean inNetwork = outage.step() != Position.PROPOSAL && world.chain.networkHas(trial.last);
         boolean allAreRead = nodes.stream()
                 .allMatch(node -> world.chain.isInConsensus(node) && world.chain.height(node) == world.chain.height());
@@ -266,6 +279,76 @@ class HaltedChainCasesTest {
         OutageTrial trial = prepared(Outage.of(others, Place.NOT_SIGNED, HEALTHY), procedure);
 
         assertGoesOn(trial, trial.command());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_SIGNED", "EVERYWHERE"})
+    void withoutRpcOnlyTheOverrideOpensTheHeight(Place place) throws IOException {
+        List<Node> rebuilt = List.of(new Node(State.PEERLESS, Memory.LOST_WAL));
+        OutageTrial trial = prepared(
+                new Outage(Others.WAITING, Position.PREVOTE, place, rebuilt, Rpc.NONE),
+                Procedure.INIT_AND_RAISE_TO_HEIGHT);
+
+        assertThat(trial.command()).isEqualTo(new Plan.Ask(Statement.NEVER_SIGNED, trial.last.height()));
+        Plan end = trial.operator.raiseForWaitingChain(Optional.of(trial.operator.endOfNewest()), true);
+
+        if (place == Place.NOT_SIGNED) {
+            assertGoesOn(trial, end);
+        } else {
+            assertThatThrownBy(trial::restartAndReconnect).isInstanceOf(Violation.class);
+            assertThat(trial.world.signedTwice).isTrue();
+        }
+    }
+
+    /** Each way in after a rollback from height 20. {@link World} fails if the key signs what the old signer's file covers. */
+    @ParameterizedTest
+    @CsvSource({"CURRENT, 10", "CURRENT, 40", "ABSENT, 10", "ABSENT, 40", "UNREADABLE, 10", "UNREADABLE, 40"})
+    void rollbackIsSignedAgainOnlyAfterAnOverride(ModelRpc.Mode rpc, int power) throws IOException {
+        List<BiConsumer<World, Operator>> waysIn = List.of(
+                (world, operator) -> operator.takeOver(),
+                (world, operator) -> operator.init(operator.endOfNewest()),
+                (world, operator) -> operator.giveFile(world.file(), true, false),
+                (world, operator) -> operator.giveFile(world.file(), true, true, Statement.IGNORE_RPC));
+        for (BiConsumer<World, Operator> wayIn : waysIn) {
+            World world = rolledBack(rpc, power);
+            Operator operator = new Operator(world);
+            operator.relyOnCommands();
+
+            wayIn.accept(world, operator);
+            world.startNodes(World.Signer.CLUSTER, false);
+            world.run(20);
+            operator.raiseForWaitingChain(Optional.of(operator.endOfNewest()), true);
+            world.startNodes(World.Signer.CLUSTER, false);
+            world.run(power < 33 ? 400 : 40);
+
+            if (power < 33 && world.leader.state().isPresent()) {
+                assertThat(world.chain.lastVotedHeight()).as("%s", world.log).isGreaterThan(20);
+            }
+        }
+
+        World world = rolledBack(rpc, power);
+        long before = world.chain.height();
+        new Operator(world).giveFile(world.file(), true, false, Statement.IGNORE_HIGHER_STATE);
+        assertThat(world.leader.mark().height()).isBetween(before, 17L);
+    }
+
+    /** The model can only start a chain again, so a signer without its file brings it to the height of the rollback. */
+    private World rolledBack(ModelRpc.Mode rpc, int power) throws IOException {
+        World world = new World(fixtures, Layout.ONE_NODE, power, false, OptionalLong.of(18), new Random(1));
+        world.chain.start();
+        signUpTo(world, 20);
+        world.show(world.file());
+        world.reset();
+        signUpTo(world, 3);
+        world.rpc.set(rpc);
+        return world;
+    }
+
+    private static void signUpTo(World world, long height) {
+        world.startNodes(World.Signer.FILE, false);
+        while (world.chain.height() < height) {
+            world.run(1);
+        }
     }
 
     @Test

@@ -48,9 +48,6 @@ final class Operator {
     static final String DECLINED = "the operator heeds a warning";
 
     final Submissions submissions;
-    /** Whether an operator who relies on the commands has confirmed a height that the chain has left. */
-    boolean confirmedOldHeight;
-
     /** Whether a plan has let the key sign on the operator's word. */
     boolean usedOverride;
 
@@ -74,8 +71,8 @@ final class Operator {
     }
 
     /**
-     * From now on, the operator states that the chain waits whenever it is halted, confirms any height that is shown,
-     * and leaves every check to the command.
+     * From now on, the operator states that the chain waits whenever it is halted, and leaves every check to the
+     * command. This operator looks the height up, but knows nothing about the key's votes, and so never types "never".
      */
     void relyOnCommands() {
         careful = false;
@@ -210,6 +207,7 @@ final class Operator {
     /** Lowers the mark to the chain's newest block, or to the key's last vote above that block. */
     Plan lower() {
         HeightRoundStep to = Collections.max(List.of(endOfNewest(), world.highestSigned()));
+        world.overrideFiles();
         return submit("state lower", new Command.Lower(key, to, true, "the chain was reset"));
     }
 
@@ -243,13 +241,9 @@ final class Operator {
         return submissions.run(name, true, repeated -> {
             Plan plan = rule.apply(OptionalLong.empty());
             usedOverride |= givesHeight;
-            confirmedOldHeight |= !careful && plan instanceof Plan.Ask shown && shown.height() < newest.getAsLong();
             // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
             return plan instanceof Plan.Ask ask
-                            && (!careful
-                                    || !stalled
-                                    || ask.height() == newest.getAsLong()
-                                    || ask.height() == world.chain.height())
+                            && (!stalled || ask.height() == newest.getAsLong() || ask.height() == world.chain.height())
                     ? rule.apply(OptionalLong.of(ask.height()))
                     : plan;
         });
@@ -316,6 +310,12 @@ final class Operator {
     }
 
     private Plan run(String name, Intent intent, boolean stalled) {
+        if (intent.claim() instanceof Claim.FromFiles given) {
+            given.files().forEach(file -> world.show(file.content()));
+        }
+        if (intent.has(Statement.IGNORE_HIGHER_STATE) || isNewChain(intent)) {
+            world.overrideFiles();
+        }
         Reading chain = new Reading(stalled);
         boolean wasReady = interrupt(intent, chain);
         Plan end = submissions.run(
@@ -327,7 +327,31 @@ final class Operator {
             Violation.require(world.signer != World.Signer.FILE, "the operator is asked to stop the old signer");
             world.fileMayRun = false;
         }
-        return end;
+        // A careful operator accepts the risk of a testnet that was reset, as with a lowering.
+        boolean overrides = careful
+                && isShownAboveChain()
+                && Submissions.failure(end)
+                        .filter(why -> why.advice().sentence().contains("--ignore-higher-state"))
+                        .isPresent();
+        return overrides ? run(name, intent.statingIf(true, Statement.IGNORE_HIGHER_STATE), stalled) : end;
+    }
+
+    private static boolean isNewChain(Intent intent) {
+        return intent.claim() instanceof Claim.FirstMark first && first.enrolment() instanceof Enrolment.NewChain;
+    }
+
+    private boolean isShownAboveChain() {
+        return world.shown()
+                .filter(shown -> shown.at().compareTo(world.highestSigned()) > 0)
+                .isPresent();
+    }
+
+    /** Whether the operator has typed "never", or has given an option that the security model lists, now or at the launch. */
+    private boolean choseOverride(Intent intent) {
+        return Stream.of(Statement.NEVER_SIGNED, Statement.IGNORE_RPC, Statement.NEVER_USED_ELSEWHERE)
+                        .anyMatch(intent::has)
+                || isNewChain(intent)
+                || (world.chain.height() == 0 && world.leader.is(key -> key.enrolment() instanceof Enrolment.NewChain));
     }
 
     /**
@@ -368,8 +392,10 @@ final class Operator {
         Planned planned = Planner.plan(intent, facts(chain.probe));
         Plan plan = planned.plan();
         if (!(plan instanceof Plan.Ask ask)) {
-            usedOverride |=
+            boolean overrides =
                     plan instanceof Plan.Submit submit && submit.operatorsWord().isPresent();
+            Violation.require(!overrides || choseOverride(intent), "an override is chosen");
+            usedOverride |= overrides;
             return plan;
         }
         Optional<Advice> warning =
@@ -408,11 +434,9 @@ final class Operator {
             case CHAIN_HEIGHT ->
                 Optional.of(String.valueOf(desk.isPresent() ? world.chain.height() : world.chain.closedHeight()));
             case NEVER_SIGNED ->
-                Optional.of(Statement.NEVER).filter(any -> !careful || hasNoOpenVoteAbove(HeightRoundStep.ZERO));
-            case HALTED_HEIGHT -> {
-                confirmedOldHeight |= !careful && ask.height() < world.chain.openHeight();
-                yield Optional.of(String.valueOf(careful ? world.chain.openHeight() : ask.height()));
-            }
+                Optional.of(Statement.NEVER).filter(any -> careful && hasNoOpenVoteAbove(HeightRoundStep.ZERO));
+            case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.openHeight()));
+            case ACCEPT_HALT -> Optional.of("").filter(any -> isShownAboveChain());
             default -> Optional.empty();
         };
     }
@@ -456,6 +480,7 @@ final class Operator {
                 this::linkedNodes,
                 probe,
                 Optional.empty(),
-                world.now);
+                world.now,
+                world.shown());
     }
 }

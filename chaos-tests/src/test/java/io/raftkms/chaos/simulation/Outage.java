@@ -11,10 +11,16 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param step of the last signature, as in a {@link Position}
  * @param nodes the first one has asked for that signature
- * @param independentRpc whether the cluster also reads a node that is not ours
  */
 @NullMarked
-record Outage(Others others, int step, Place place, List<Node> nodes, boolean independentRpc) {
+record Outage(Others others, int step, Place place, List<Node> nodes, Rpc rpc) {
+    /** What the cluster reads. */
+    enum Rpc {
+        NONE,
+        OWN_NODES,
+        INDEPENDENT_NODE_TOO
+    }
+
     /** The other validators. */
     enum Others {
         WAITING,
@@ -70,7 +76,7 @@ record Outage(Others others, int step, Place place, List<Node> nodes, boolean in
 
     /** The last signature is a prevote, and the cluster reads only our nodes. */
     static Outage of(Others others, Place place, Node... nodes) {
-        return new Outage(others, Position.PREVOTE, place, List.of(nodes), false);
+        return new Outage(others, Position.PREVOTE, place, List.of(nodes), Rpc.OWN_NODES);
     }
 
     /** One node in every state with every memory, and two nodes that are down, peerless or up, and intact or rebuilt. */
@@ -89,14 +95,14 @@ record Outage(Others others, int step, Place place, List<Node> nodes, boolean in
                 .toList();
     }
 
-    static List<Outage> all(int step, boolean independentRpc) {
+    static List<Outage> all(int step, Rpc rpc) {
         List<Outage> all = new ArrayList<>();
         for (Others others : Others.values()) {
             for (Place place : Place.values()) {
                 allNodes().stream()
                         .filter(nodes -> nodes.size() > 1 || place != Place.NETWORK_WITHOUT_SECOND_NODE)
                         .filter(nodes -> step == Position.PREVOTE || place != Place.NOT_SIGNED)
-                        .forEach(nodes -> all.add(new Outage(others, step, place, nodes, independentRpc)));
+                        .forEach(nodes -> all.add(new Outage(others, step, place, nodes, rpc)));
             }
         }
         return all;

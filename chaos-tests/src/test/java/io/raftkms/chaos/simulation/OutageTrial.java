@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Plays an {@link Outage}. The operator knows the chain's height and nothing about the last vote, follows the manual, confirms
- * every question, pastes the position that a refusal advises, and gives no override.
+ * Plays an {@link Outage}. The operator knows the chain's height and nothing about the last vote, follows the manual, answers
+ * every question truthfully, pastes the position that a refusal advises, and gives no override.
  */
 @NullMarked
 final class OutageTrial {
@@ -46,7 +46,9 @@ final class OutageTrial {
         RECOVER,
         TAKE_OVER,
         /** The state file is a copy from the height before, which the manual forbids. */
-        TAKE_OVER_WITH_OLD_FILE
+        TAKE_OVER_WITH_OLD_FILE,
+        /** The same after {@code chain add --from} has seen the old signer's directory, with its last state file. */
+        OLD_FILE_AFTER_DIRECTORY
     }
 
     final World world;
@@ -65,8 +67,11 @@ final class OutageTrial {
     OutageTrial(Fixtures fixtures, Outage outage, Procedure procedure) throws IOException {
         this.outage = outage;
         this.procedure = procedure;
-        Layout layout = new Layout(outage.nodes().size(), true, outage.independentRpc());
+        Layout layout = new Layout(outage.nodes().size(), true, outage.rpc() == Outage.Rpc.INDEPENDENT_NODE_TOO);
         world = new World(fixtures, layout, outage.others() == Others.NONE ? 100 : 40, false, new Random(1));
+        if (outage.rpc() == Outage.Rpc.NONE) {
+            world.rpc.set(ModelRpc.Mode.ABSENT);
+        }
         nodes = world.nodes.surviving();
         operator = new Operator(world);
         operator.relyOnCommands();
@@ -78,6 +83,9 @@ final class OutageTrial {
         signLast();
         nodes.forEach(node -> world.rebuildNode(node, outage.nodes().get(node).memory().disk));
         world.linked = true;
+        if (procedure == Procedure.OLD_FILE_AFTER_DIRECTORY) {
+            world.show(world.file());
+        }
         if (procedure == Procedure.RAISE) {
             world.leader.restore(backup);
         } else if (procedure == Procedure.RECOVER) {
@@ -201,7 +209,7 @@ final class OutageTrial {
                 asAdvised(operator.raiseForWaitingChain(Optional.empty(), false), this::raise);
             case RECOVER -> operator.recover(true, false);
             case TAKE_OVER -> operator.giveFile(world.file(), true, true);
-            case TAKE_OVER_WITH_OLD_FILE -> operator.giveFile(oldFile, true, true);
+            case TAKE_OVER_WITH_OLD_FILE, OLD_FILE_AFTER_DIRECTORY -> operator.giveFile(oldFile, true, true);
         };
     }
 

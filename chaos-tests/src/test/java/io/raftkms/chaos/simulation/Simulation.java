@@ -57,6 +57,9 @@ final class Simulation {
                     Stream.of(Action.HALT, Action.IMPORT, Action.START_NODE, Action.RAISE_FOR_WAITING_CHAIN)
                             .forEach(action -> moves.add(new Move(action, random.nextLong(), 0)));
                 case 4 -> moves.add(new Move(Action.LOSE_STATE_FILE, random.nextLong(), 0));
+                case 5 ->
+                    Stream.of(Action.SHOW_OLD_DIRECTORY, Action.RESET, Action.START_NODE, Action.WAIT, Action.TAKE_OVER)
+                            .forEach(action -> moves.add(new Move(action, seed + action.ordinal(), 0)));
                 default -> {}
             }
             for (Move move : plain(seed).moves()) {
@@ -245,6 +248,7 @@ final class Simulation {
                 always(() -> world.chain.regainPeers(
                         any(runningWithoutPeers(), random), Duration.ofSeconds(1 + random.nextInt(10))));
             case LOSE_STATE_FILE -> loseStateFile(random);
+            case SHOW_OLD_DIRECTORY -> always(() -> world.show(anyFile(random)));
             case INTERRUPT_TAKE_OVER -> {
                 operator.interruptAt(1 + random.nextInt(2));
                 yield changes(operator::takeOver) && world.events.contains(Event.INTERRUPTED);

@@ -18,12 +18,15 @@ import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.ShownPosition;
+import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.ConfirmationRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -88,6 +91,13 @@ final class World {
     boolean importedBlindly;
     /** Whether the cluster has signed something new at or below a signature, even if that is an accepted risk. */
     boolean signedTwice;
+
+    /** The highest state file that the present cluster was shown, as its members remember it. */
+    private Optional<ShownPosition> shown = Optional.empty();
+
+    private Leader shownTo;
+    /** The part of {@link #shown} that no override has lifted. It outlasts a reset, whose votes the model forgets. */
+    private HeightRoundStep bound = HeightRoundStep.ZERO;
 
     private final SignatureBook book;
     private final Set<HeightRoundStep> excused = new HashSet<>();
@@ -241,6 +251,26 @@ final class World {
         install(files.get(0));
     }
 
+    /** A command has found or was given this file. */
+    void show(byte[] file) {
+        Optional<ShownPosition> position = ShownPosition.in(new SignerFile("state.json", file, null), fixtures.key);
+        shown = ShownPosition.highest(Stream.concat(shown().stream(), position.stream()));
+        bound = shownTo == leader ? bound : HeightRoundStep.ZERO;
+        shownTo = leader;
+        if (position.isPresent() && leader.state().isEmpty() && leader.lost.isEmpty()) {
+            bound = Collections.max(List.of(bound, positionOf(file)));
+        }
+    }
+
+    Optional<ShownPosition> shown() {
+        return shown.filter(any -> shownTo == leader);
+    }
+
+    /** The operator has chosen an override that lets the key sign below the state files. */
+    void overrideFiles() {
+        bound = HeightRoundStep.ZERO;
+    }
+
     void run(int ticks) {
         for (int tick = 0; tick < ticks; tick++) {
             // A node can restart within one tick.
@@ -352,6 +382,9 @@ final class World {
         if (decision instanceof Decision.Refuse refuse) {
             return new Answer.Failed(refuse.reason().name());
         }
+        Violation.require(
+                decision instanceof Decision.Reuse || shownTo != leader || at.compareTo(bound) > 0,
+                "only an override signs at or below a state file that the cluster was shown");
         if (decision instanceof Decision.Reuse reuse) {
             bytes = reuse.signBytes();
             if (CanonicalMessage.parse(bytes).orElseThrow() instanceof CanonicalMessage.CanonicalVote vote) {

@@ -93,6 +93,8 @@ public final class LostMajority {
                 "--chain-id",
                 halting.id(),
                 "--chain-waits",
+                "--height",
+                halting.id() + "=" + halted,
                 "--rpc",
                 halting.other().rpc());
         long lastCommand = System.nanoTime();

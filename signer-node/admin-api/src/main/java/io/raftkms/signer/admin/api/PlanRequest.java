@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * Body of {@code AdminRoute.PLAN}: an intent in JSON. Stages and statements are given by their names.
  *
  * @param publicKey lower-case hex, null for the only key of the chain
+ * @param found in a state file that the member's configuration leads to; null if there is none
  */
 public record PlanRequest(
         String chainId,
@@ -21,7 +22,8 @@ public record PlanRequest(
         Nodes nodes,
         String stage,
         List<String> stated,
-        Map<String, Reply> replies) {
+        Map<String, Reply> replies,
+        ShownPosition found) {
     /**
      * The mark that the operator claims. Without a first height, a position, files or a raise, the mark comes from the chain's height.
      *
@@ -88,14 +90,14 @@ public record PlanRequest(
     public static PlanRequest of(String chainId, String publicKey, Wanted wanted, RpcAddresses given) {
         Nodes nodes = new Nodes(
                 given.texts(), Stream.ofNullable(given.authorities().pem()).toList());
-        return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of());
+        return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of(), null);
     }
 
     public PlanRequest stating(Set<Statement> statements) {
         List<String> all = Stream.concat(
                         stated.stream(), statements.stream().sorted().map(Statement::name))
                 .toList();
-        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies, found);
     }
 
     public PlanRequest statingIf(boolean given, Statement statement) {
@@ -108,11 +110,15 @@ public record PlanRequest(
                 nodes.rpc(),
                 Stream.concat(nodes.authorities().stream(), authorities.stream())
                         .toList());
-        return new PlanRequest(chainId, publicKey, wanted, trusted, stage, stated, replies);
+        return new PlanRequest(chainId, publicKey, wanted, trusted, stage, stated, replies, found);
+    }
+
+    public PlanRequest finding(Optional<ShownPosition> position) {
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, replies, position.orElse(null));
     }
 
     public PlanRequest at(Stage next) {
-        return new PlanRequest(chainId, publicKey, wanted, nodes, next.name(), stated, replies);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, next.name(), stated, replies, found);
     }
 
     public PlanRequest dryRunIf(boolean dryRun) {
@@ -126,6 +132,6 @@ public record PlanRequest(
     public PlanRequest answering(PlanReport.Question question, String typed) {
         Map<String, Reply> all = new HashMap<>(replies);
         all.put(question.statement(), new Reply(question.height(), typed));
-        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, all);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, all, found);
     }
 }

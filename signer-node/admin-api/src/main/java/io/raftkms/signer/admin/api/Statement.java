@@ -32,8 +32,10 @@ public enum Statement {
     NEVER_SIGNED,
     /** The chain is halted at the height that was found. */
     HALTED_HEIGHT,
-    /** A node is stuck or lost, so RPC cannot tell whether the chain waits, or that the key has no vote there. */
+    /** A node is stuck or lost, so RPC cannot tell whether the chain waits, or that the key has no vote there, or where the chain is. */
     IGNORE_RPC,
+    /** The override for a {@link ShownPosition}: its file is of another key or chain. */
+    IGNORE_HIGHER_STATE,
     /** The mark may be set even if it keeps the chain halted. */
     ACCEPT_HALT,
     /** No other signer has used the key since it was sealed. */

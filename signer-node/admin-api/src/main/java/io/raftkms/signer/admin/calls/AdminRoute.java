@@ -68,6 +68,7 @@ import io.raftkms.signer.admin.api.SealReport;
 import io.raftkms.signer.admin.api.SealRequest;
 import io.raftkms.signer.admin.api.SharesReport;
 import io.raftkms.signer.admin.api.SharesRequest;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SiteRequest;
 import io.raftkms.signer.admin.api.StepDownReport;
 import io.raftkms.signer.admin.api.TransferReport;
@@ -146,6 +147,10 @@ public record AdminRoute<Q, R>(
     /** Changes nothing. The answer names the calls that would carry the intent out. */
     public static final AdminRoute<PlanRequest, PlanReport> PLAN =
             command("/v1/state/plan", PlanRequest.class, PlanReport.class, ForwardedBy.NOBODY);
+
+    /** No mark of the key starts below this position from now on. */
+    public static final AdminRoute<ShownPosition.OfKey, ShownPosition.OfKey> SHOW_POSITION =
+            command("/v1/state/shown", ShownPosition.OfKey.class, ShownPosition.OfKey.class, ForwardedBy.NOBODY);
 
     public static final AdminRoute<EnrolRequest, EnrolmentReport> INIT =
             keyCommand("/v1/state/init", EnrolRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
@@ -313,6 +318,7 @@ public record AdminRoute<Q, R>(
             PROCESS,
             DRILL_LEADER,
             PLAN,
+            SHOW_POSITION,
             INIT,
             IMPORT,
             CONFIRM,

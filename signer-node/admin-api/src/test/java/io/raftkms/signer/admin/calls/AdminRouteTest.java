@@ -22,6 +22,7 @@ class AdminRouteTest {
                 GET /v1/process Void ProcessReport SOCKET NOBODY
                 GET /v1/drill/leader Void LeaderReport SOCKET NOBODY
                 POST /v1/state/plan PlanRequest PlanReport SOCKET NOBODY
+                POST /v1/state/shown OfKey OfKey SOCKET NOBODY
                 POST /v1/state/init EnrolRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/import ImportRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/confirm ConfirmRequest ConfirmReport SOCKET VOTERS_WITH_KEYS needs a key

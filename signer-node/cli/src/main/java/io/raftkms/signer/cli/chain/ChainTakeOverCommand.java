@@ -6,6 +6,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.ChangingCommand;
+import io.raftkms.signer.cli.options.HigherStateOption;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.chain.ChainClient;
@@ -151,6 +152,7 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
                         .with(id)
                         .withIf(publicKey != null, "--public-key", publicKey)
                         .withIf(noWait, "--no-wait")
+                        .withIf(chainWaits.ignoresHigherState(), HigherStateOption.NAME)
                         .with(watch.words()),
                 watch::watch);
     }

@@ -5,6 +5,7 @@ import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.EnumSet;
 import java.util.Set;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code --chain-waits}, and the options that go with it. */
@@ -14,25 +15,33 @@ public final class ChainWaitsOptions {
 
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator. You also confirm that"
-                    + " the key has never signed at or above the halted height under this chain id. The key can then sign at that"
+            description = "Confirm that the chain is halted and waiting for this validator. If a state file or RPC"
+                    + " shows the key's last vote, the key can then sign at that"
                     + " height, even though the chain has not confirmed the high-water mark. Restart the validator"
                     + " node afterwards.")
     private boolean chainWaits;
 
     @Option(
             names = "--yes",
-            description = "Accept the chain height that the command detects, without asking for" + " confirmation.")
+            description = "Accept the chain height that the command detects, without asking for confirmation. With"
+                    + " --chain-waits, this needs --height, or a state file that has the key's last vote.")
     private boolean yes;
 
     @Option(
             names = "--ignore-rpc",
-            description =
-                    "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
-                            + " validator. Use this option only if a node is stuck, is lost for good, does not serve"
-                            + " /consensus_state, or is cut off from the other validators. The validator can double-sign if the key has"
-                            + " ever signed at that height or above under this chain id. A vote that a node does show still counts.")
+            description = "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
+                    + " validator. Use this option only if the chain has no RPC, or a node is stuck, is lost for good, does not serve"
+                    + " /consensus_state, or is cut off from the other validators. The validator can double-sign if the key has"
+                    + " ever signed at that height or above under this chain id. A vote that a node does show still counts."
+                    + " With `state raise` alone: accept a mark far above the chain.")
     private boolean ignoreRpc;
+
+    @Mixin
+    private HigherStateOption higherState = new HigherStateOption();
+
+    public boolean ignoresHigherState() {
+        return higherState.given();
+    }
 
     public boolean given() {
         return chainWaits;
@@ -42,6 +51,7 @@ public final class ChainWaitsOptions {
     public Remedy addTo(Remedy command) {
         return command.withIf(chainWaits, "--chain-waits")
                 .withIf(ignoreRpc, "--ignore-rpc")
+                .withIf(higherState.given(), HigherStateOption.NAME)
                 .withIf(yes, "--yes");
     }
 
@@ -58,6 +68,9 @@ public final class ChainWaitsOptions {
         }
         if (ignoreRpc) {
             stated.add(Statement.IGNORE_RPC);
+        }
+        if (higherState.given()) {
+            stated.add(Statement.IGNORE_HIGHER_STATE);
         }
         if (yes) {
             stated.addAll(Set.of(Statement.CHAIN_HEIGHT, Statement.HALTED_HEIGHT));

@@ -14,9 +14,11 @@ import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
+import io.raftkms.signer.cli.options.HigherStateOption;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.cli.options.PositionOption;
 import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
@@ -103,6 +105,9 @@ public final class StateCommand extends CommandGroup {
         @Mixin
         private KeyOption key;
 
+        @Mixin
+        private HigherStateOption higherState;
+
         /** Not marked as required, since picocli's own message for a missing choice does not help. */
         @ArgGroup
         private Start start;
@@ -185,10 +190,13 @@ public final class StateCommand extends CommandGroup {
                     .with(key.words())
                     .withIf(start.newChain != null, "--new-chain", "--initial-height", given.initialHeight())
                     .withIf(given.height() != null, "--height", given.height())
-                    .withIf(given.round() != null, "--round", given.round(), "--step", given.step());
+                    .withIf(given.round() != null, "--round", given.round(), "--step", given.step())
+                    .withIf(higherState.given(), HigherStateOption.NAME);
             return new MarkChange(connection, same, this::say)
+                    .besideTmkms(environment.directory())
                     .runOrSend(
-                            PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE),
+                            PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE)
+                                    .statingIf(higherState.given(), Statement.IGNORE_HIGHER_STATE),
                             new PlanReport.Call(given, null, null));
         }
 

@@ -41,8 +41,8 @@ import picocli.CommandLine.Option;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-            ExitHelp.REFUSED + "the high-water mark is already higher, the key is sealed or not enrolled, or the"
-                    + " chain is not halted at that height",
+            ExitHelp.REFUSED + "the high-water mark is already higher, the key is sealed or not enrolled, the"
+                    + " height is far above the chain, or the chain is not halted at that height",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateRaiseCommand extends MemberCommand<MarkReport> {
@@ -109,7 +109,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
                                 .flatMap(url -> Stream.of("--rpc", url.toString()))
                                 .toList(),
                         rpcCa.words());
-        MarkChange change = new MarkChange(connection, chainWaits.addTo(same), this::say);
+        MarkChange change =
+                new MarkChange(connection, chainWaits.addTo(same), this::say).besideTmkms(environment.directory());
         if (chainWaits.given() || !rpc.isEmpty()) {
             return change.run(request).asRaise();
         }

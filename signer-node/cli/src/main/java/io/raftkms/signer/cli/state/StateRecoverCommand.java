@@ -111,6 +111,10 @@ final class StateRecoverCommand extends BaseCommand {
     @Override
     public Integer call() {
         require(chainId != null || (!chainWaits && rpc.isEmpty()), "--chain-waits and --rpc need --chain-id");
+        require(
+                !chainWaits || !yes || !heights.isEmpty(),
+                "--chain-waits --yes needs --height, because a node may be stuck at an earlier height than the chain."
+                        + " --height overrides the check of the nodes' votes, so prefer a terminal, without --yes");
         rpcCa.readFor(this, rpc);
         Configuration configuration = config.configuration();
         Path file = given != null ? environment.path(given) : RecoveryFile.inOrBeside(configuration.home());

@@ -14,6 +14,7 @@ import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.admin.report.KeyReadiness;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Serves {@link AdminRoute#PLAN}. The asked member plans, so the operator's RPC addresses have to be reachable only from
@@ -39,13 +41,19 @@ public final class PlanCommands implements RouteGroup {
     private final ClusterView view;
     private final LedgerCommands ledger;
     private final Function<String, ResolvedChain> chains;
+    private final ShownPositions shown;
 
     public PlanCommands(
-            ClusterMember member, ClusterView view, LedgerCommands ledger, Function<String, ResolvedChain> chains) {
+            ClusterMember member,
+            ClusterView view,
+            LedgerCommands ledger,
+            Function<String, ResolvedChain> chains,
+            ShownPositions shown) {
         this.member = member;
         this.view = view;
         this.ledger = ledger;
         this.chains = chains;
+        this.shown = shown;
     }
 
     @Override
@@ -77,9 +85,20 @@ public final class PlanCommands implements RouteGroup {
         RpcAddresses given = Arguments.usage(() -> addresses(request.nodes()));
         Optional<String> remoteLeader =
                 view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
-        return ledger.planning()
-                .prepare(intent, given, () -> holders(intent.key()), () -> ledger.nodes(intent.key()), remoteLeader)
+        KeyId key = intent.key();
+        return highestShown(request, key)
+                .thenCompose(position -> ledger.planning()
+                        .prepare(intent, given, () -> holders(key), () -> ledger.nodes(key), remoteLeader, position))
                 .thenApply(planned -> PlanMessages.report(intent, planned));
+    }
+
+    /** The request's own files count from now on, also if the command is refused or the operator declines them. */
+    private CompletableFuture<Optional<ShownPosition>> highestShown(PlanRequest request, KeyId key) {
+        Optional<ShownPosition> own = ShownPosition.highest(Stream.concat(
+                Stream.ofNullable(request.found()),
+                request.wanted().files().stream().flatMap(file -> ShownPosition.in(file, key).stream())));
+        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
+                .thenApply(all -> ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))));
     }
 
     private static RpcAddresses addresses(PlanRequest.Nodes nodes) {

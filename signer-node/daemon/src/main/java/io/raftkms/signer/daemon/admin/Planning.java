@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.daemon.chain.ChainReaders;
@@ -87,8 +88,9 @@ public final class Planning {
             RpcAddresses given,
             Supplier<Holders> holders,
             Supplier<LinkedNodes> nodes,
-            Optional<String> remoteLeader) {
-        Facts facts = facts(intent, given, holders, nodes, remoteLeader);
+            Optional<String> remoteLeader,
+            Optional<ShownPosition> shown) {
+        Facts facts = facts(intent, given, holders, nodes, remoteLeader).showing(shown);
         return CompletableFuture.supplyAsync(() -> planOnCurrentLedger(intent, facts), blocking);
     }
 
@@ -132,7 +134,7 @@ public final class Planning {
             Supplier<LinkedNodes> nodes,
             Optional<String> remoteLeader) {
         ChainProbe chain = Arguments.usage(() -> readers.probe(intent.key(), given, clock));
-        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant());
+        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant(), Optional.empty());
     }
 
     /**

@@ -19,6 +19,7 @@ import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
@@ -112,6 +113,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code SharedWeek}
  * <tr><td>{@link #STORE_PAGE}<td>{@code "store-page "}<td>{@link BlockPage}<td>the text {@code stored}<td>a voter with
  *     keys<td>nothing<td>{@code SharedRecord}
+ * <tr><td>{@link #SHOWN_POSITION}<td>{@code "shown "}<td>{@link ShownPosition.OfKey}<td>the same<td>any member<td>
+ *     <td>{@code ShownPositions}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
@@ -283,6 +286,15 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> false),
             false);
 
+    /** The member keeps the higher of this position and its own, and replies with that. */
+    public static final PeerCall<ShownPosition.OfKey, ShownPosition.OfKey> SHOWN_POSITION = new PeerCall<>(
+            "shown position",
+            Marker.beforeBody("shown "),
+            jsonObject(ShownPosition.OfKey.class),
+            jsonObject(ShownPosition.OfKey.class),
+            Right.anyMember(),
+            new ShownPosition.OfKey("", "", null));
+
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
             Marker.beforeBody("command "),
@@ -316,6 +328,7 @@ public final class PeerCalls {
             PAGES,
             STRETCHES,
             STORE_PAGE,
+            SHOWN_POSITION,
             COMMAND);
 
     private PeerCalls() {}

@@ -33,6 +33,7 @@ import io.raftkms.signer.daemon.admin.RelayAdmissions;
 import io.raftkms.signer.daemon.admin.RelayReads;
 import io.raftkms.signer.daemon.admin.ReturningChains;
 import io.raftkms.signer.daemon.admin.RouteGroup;
+import io.raftkms.signer.daemon.admin.ShownPositions;
 import io.raftkms.signer.daemon.admin.ThresholdCommands;
 import io.raftkms.signer.daemon.admin.UpgradeCommands;
 import io.raftkms.signer.daemon.calls.PeerCalls;
@@ -124,6 +125,8 @@ final class AdminSide {
                 .serve(
                         PeerCalls.SURVEYED_FACTS,
                         (caller, nothing) -> view.factsAfter(cluster.shares().survey()));
+        ShownPositions shown = new ShownPositions(member, cluster.settings().dataDirectory(), links.blocking());
+        cluster.calls().serve(PeerCalls.SHOWN_POSITION, shown);
         ReturningChains returning = new ReturningChains(
                 member,
                 commands,
@@ -142,7 +145,8 @@ final class AdminSide {
                 new RecoveryCommands(member, commands, clusterId, keys::ids, returning::successor),
                 returning,
                 commands,
-                new PlanCommands(member, view, commands, keys::resolve),
+                new PlanCommands(member, view, commands, keys::resolve, shown),
+                shown,
                 new ConfirmCommands(member, commands, signing.confirmations()),
                 exports,
                 new ExitCommands(

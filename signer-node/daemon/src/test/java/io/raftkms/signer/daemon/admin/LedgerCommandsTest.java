@@ -353,7 +353,7 @@ class LedgerCommandsTest {
     }
 
     private Enrolment enrolment() {
-        return ((Command.Enrol) member.lastSubmitted().command()).enrolment();
+        return member.ledger().keys().get(0).enrolment();
     }
 
     private LedgerCommands commands(KeyId... keys) {

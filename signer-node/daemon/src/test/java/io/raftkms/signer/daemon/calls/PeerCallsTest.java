@@ -17,6 +17,7 @@ import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
@@ -114,6 +115,8 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.STORE_PAGE, PAGE))
                 .isEqualToIgnoringWhitespace(
                         "store-page {\"chain_id\":\"c-1\",\"from\":1,\"marks\":\".\",\"time_ms\":2,\"misses\":[]}");
+        assertThat(sent(PeerCalls.SHOWN_POSITION, new ShownPosition.OfKey("c-1", "ab", null)))
+                .isEqualToIgnoringWhitespace("shown {\"chain_id\":\"c-1\",\"public_key\":\"ab\",\"highest\":null}");
         assertThat(member.statusCalls).hasSameSizeAs(PeerCalls.ALL);
     }
 

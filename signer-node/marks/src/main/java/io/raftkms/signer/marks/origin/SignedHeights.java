@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -77,6 +78,12 @@ public record SignedHeights(
     /** The height above which the key has signed nothing here; empty if it has never signed here. */
     OptionalLong of(KeyId id) {
         return keys.stream().filter(key -> key.is(id)).mapToLong(Key::height).findFirst();
+    }
+
+    /** A position that the key's mark has certainly passed here. */
+    public Optional<HeightRoundStep> passed(KeyId id) {
+        long height = of(id).orElse(0) - (isHandedOver(id) ? 0 : AHEAD) - 1;
+        return height > 0 ? Optional.of(HeightRoundStep.endOf(height)) : Optional.empty();
     }
 
     public SignedHeights withOriginal(String now) {

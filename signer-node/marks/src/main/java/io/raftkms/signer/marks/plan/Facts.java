@@ -2,6 +2,7 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param home where the member's home says that first marks must come from
  * @param remoteLeader the leader's name, unless the intent has arrived over the leader's own socket
  * @param asked when the intent arrived. What the chain lacked before that moment proves nothing
+ * @param shown the highest position of any state file; empty at the submission, where the operator's override is unknown
  */
 public record Facts(
         LedgerState ledger,
@@ -23,7 +25,8 @@ public record Facts(
         Supplier<LinkedNodes> nodes,
         ChainProbe chain,
         Optional<String> remoteLeader,
-        Instant asked) {
+        Instant asked,
+        Optional<ShownPosition> shown) {
     /** On the leader of a healthy cluster without a predecessor, for a validator with one node. */
     public static Facts of(LedgerState ledger, ChainProbe chain, Instant asked) {
         return new Facts(
@@ -33,7 +36,8 @@ public record Facts(
                 () -> LinkedNodes.of(List.of()),
                 chain,
                 Optional.empty(),
-                asked);
+                asked,
+                Optional.empty());
     }
 
     /** Whether a command must name this key, because the ledger has another key for its chain. */
@@ -44,6 +48,10 @@ public record Facts(
     }
 
     public Facts with(LedgerState newer) {
-        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked);
+        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked, shown);
+    }
+
+    public Facts showing(Optional<ShownPosition> position) {
+        return new Facts(ledger, home, holders, nodes, chain, remoteLeader, asked, position);
     }
 }

@@ -76,7 +76,7 @@ public final class PlanMessages {
         String publicKey = intent.key().publicKey().hex();
         boolean waits = intent.has(Statement.CHAIN_WAITS);
         if (commands.get(commands.size() - 1) instanceof Command.Raise last
-                && (waits || intent.claim() instanceof Claim.HigherMark)) {
+                && (waits || !(intent.claim() instanceof Claim.FromFiles))) {
             Call raise = Call.toRaise(
                     RaiseRequest.of(intent.chainId(), publicKey, last.floor().at(), waits)
                             .onWord(submit.operatorsWord()));

@@ -16,6 +16,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
@@ -56,7 +57,7 @@ import java.util.Optional;
  * <tr><td>{@code WAITING_CHAIN} by a statement<td>refuse<td>refuse<td>see {@link OpenHeightRule}
  * </table>
  *
- * A takeover also passes the {@link TakeOverChecks} before it asks the operator to stop the old signer.
+ * No mark starts below the {@link LowerBound}. A takeover also passes the {@link TakeOverChecks} before it asks the operator to stop the old signer.
  */
 public final class Planner {
     private final Intent intent;
@@ -65,6 +66,7 @@ public final class Planner {
     private final Optional<KeyState> state;
     private final ChainGuards guards;
     private final TakeOverChecks takeOver;
+    private final LowerBound bound;
 
     private final List<Advice> notes = new ArrayList<>();
     private final List<Command> commands = new ArrayList<>();
@@ -85,6 +87,7 @@ public final class Planner {
         this.rehearsed = facts.ledger();
         this.guards = new ChainGuards(key, facts.chain(), facts.asked());
         this.takeOver = new TakeOverChecks(intent, facts, guards, notes::add);
+        this.bound = new LowerBound(intent, facts);
     }
 
     /** The next step. An intent is fulfilled by {@link Plan.Done}, or once the ledger has taken a {@link Plan.Submit}. */
@@ -139,7 +142,13 @@ public final class Planner {
         if (claim instanceof Claim.ChainHeight height) {
             return isLeftToNode() ? fromTypedHeight(height.stated()) : fromChain(height.stated());
         }
-        Enrolment enrolment = ((Claim.FirstMark) claim).enrolment();
+        Enrolment given = ((Claim.FirstMark) claim).enrolment();
+        // A new chain is an override, and a repeated command must find its own enrollment.
+        Enrolment enrolment = bound.above(given.mark())
+                .filter(shown -> given instanceof Enrolment.Floor
+                        && state.filter(one -> one.enrolment().equals(given)).isEmpty())
+                .<Enrolment>map(shown -> Claims.floor(shown.at()))
+                .orElse(given);
         rehearse(Claims.firstMark(key, enrolment, facts), MessageCode.ENROLMENT_REFUSED);
         guard();
         if (state.isEmpty()) {
@@ -147,6 +156,9 @@ public final class Planner {
         }
         if (!(enrolment instanceof Enrolment.Floor floor)) {
             return submit();
+        }
+        if (!floor.equals(given) && lacksConsentToLift(given.mark())) {
+            return new Plan.Ask(Statement.ACCEPT_HALT);
         }
         if (state.filter(one -> one.paused() && one.unused()).isPresent()) {
             notes.add(Advice.of(
@@ -164,7 +176,7 @@ public final class Planner {
         }
         Ground ground = facts.chain().hasRpc()
                 ? new OpenHeightRule(facts.chain(), facts.nodes().get(), floor.at()).byNetwork()
-                : OpenHeightRule.WITHOUT_RPC;
+                : new Ground.Missing(Ground.Gap.NODE_UNREAD, "the chain has no RPC address");
         if (!(ground instanceof Ground.Missing missing)) {
             signOn(ground, floor.at());
         } else if (after().doubt().isPresent()) {
@@ -300,6 +312,15 @@ public final class Planner {
                 && enrolled.doubt().isPresent()) {
             return finishWaiting(enrolled, ChosenFile.highest(given.files()));
         }
+        boolean interruptedBeforeRaise = intent.claim() instanceof Claim.ChainHeight
+                && enrolled.doubt().isPresent()
+                && bound.above(enrolled.mark())
+                        .filter(shown -> shown.at().height() == enrolled.mark().nextHeight())
+                        .isPresent();
+        if (interruptedBeforeRaise) {
+            raiseToBound();
+            return submit();
+        }
         return done;
     }
 
@@ -333,6 +354,9 @@ public final class Planner {
                                     .onLeader()));
         }
         rehearse(Claims.fromFile(intent, chosen, given.mayRaise(), facts), MessageCode.IMPORT_REFUSED);
+        if (state.filter(one -> !one.sealed()).isEmpty()) {
+            bound.requireNotAbove(after().mark());
+        }
         if (intent.takeOver() && intent.isFirstPlan() && !intent.has(Statement.CHAIN_WAITS)) {
             takeOver.warnIfNeeded();
         }
@@ -373,12 +397,16 @@ public final class Planner {
             }
         }
         long newest = takeOver.height(stated.isPresent());
-        long floor = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        long given = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        long floor = lifted(given);
         rehearse(Claims.chainHeight(key, Math.max(1, floor), facts), MessageCode.IMPORT_REFUSED);
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
-
+        raiseToBound();
+        if (lacksConsentToLift(HeightRoundStep.endOf(given))) {
+            return new Plan.Ask(Statement.ACCEPT_HALT, newest);
+        }
         // After a reset of the chain, a returning key's mark has closed height 1 anyway.
         if (floor == 0 && state.filter(known -> known.mark().nextHeight() > 1).isEmpty()) {
             if (!mayAskForFile()) {
@@ -389,6 +417,32 @@ public final class Planner {
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
                 : submit();
+    }
+
+    /** The last height that the lower bound closes, if that is above this one. A takeover can only close whole heights. */
+    private long lifted(long height) {
+        return bound.above(HeightRoundStep.endOf(height))
+                .map(shown -> shown.at().nextHeight() - 1)
+                .orElse(height);
+    }
+
+    /** Leaves the rest of the bound's height open, because the chain may wait there. */
+    private void raiseToBound() {
+        bound.above(after().mark())
+                .ifPresent(
+                        shown -> rehearse(new Command.Raise(key, Claims.floor(shown.at())), MessageCode.RAISE_REFUSED));
+    }
+
+    /** A state file of another chain would stop a healthy validator, so a terminal asks before a great lift. */
+    private boolean lacksConsentToLift(HeightRoundStep given) {
+        Optional<ShownPosition> far = bound.above(given)
+                .filter(shown -> shown.at().height() - given.height() > TakeOverChecks.NEAR)
+                // A sealed key returns at its seal anyway.
+                .filter(shown -> state.filter(one -> one.mark().compareTo(shown.at()) >= 0)
+                        .isEmpty());
+        far.filter(any -> !intent.replies().containsKey(Statement.ACCEPT_HALT))
+                .ifPresent(shown -> say(LowerBound.farAbove(shown, given.height())));
+        return far.isPresent() && intent.lacks(Statement.ACCEPT_HALT);
     }
 
     /** A sealed key returns only with a state file, or with RPC. */
@@ -412,7 +466,8 @@ public final class Planner {
     private Plan fromTypedHeight(Optional<Long> stated) {
         boolean asksHeight = stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT);
         long newest = takeOver.height(stated.isPresent());
-        long height = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        long given = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        long height = lifted(given);
         Enrolment.Floor floor = Claims.floor(height == 0 ? RecoveryRule.LOWEST : HeightRoundStep.endOf(height));
         // The home may have a record of a greater height, which can be compared only with the operator's answer.
         if (!asksHeight) {
@@ -429,6 +484,13 @@ public final class Planner {
             takeOver.describeHeight();
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
+        raiseToBound();
+        if (intent.stated().contains(Statement.NO_STATE_FILE) && height > given) {
+            bound.requireNotAbove(HeightRoundStep.endOf(given));
+        }
+        if (lacksConsentToLift(HeightRoundStep.endOf(given))) {
+            return new Plan.Ask(Statement.ACCEPT_HALT);
+        }
         Optional<String> tooHigh = intent.mayAsk() ? takeOver.whyTooHigh(height) : Optional.empty();
         // As an option, the statement comes with --chain-waits, which this mark would contradict.
         if (tooHigh.isPresent() && intent.stated().contains(Statement.NO_STATE_FILE)) {
@@ -441,7 +503,7 @@ public final class Planner {
         if (tooHigh.isPresent() && intent.lacks(Statement.ACCEPT_HALT)) {
             return new Plan.Ask(Statement.ACCEPT_HALT);
         }
-        // The raise that follows asks nothing, so its warning must come before this plan's last question.
+        // The raise that follows may ask nothing, so its warning must come before this plan's last question.
         if (intent.stated().contains(Statement.NO_STATE_FILE) && intent.stage() != Stage.SUBMISSION) {
             say("warning: --chain-waits lets the key sign at height " + (height + 1) + ". "
                     + SigningTwice.from(height + 1));
@@ -453,6 +515,9 @@ public final class Planner {
 
     private Plan raise(Optional<HeightRoundStep> at) {
         if (intent.has(Statement.CHAIN_WAITS)) {
+            if (at.isEmpty() && intent.stated().contains(Statement.HALTED_HEIGHT)) {
+                throw WaitingChain.uncheckedHeight(MessageCode.USAGE, key.chainId(), "");
+            }
             return waiting(at);
         }
         HeightRoundStep mark = at.orElseThrow(() -> new CommandException(MessageCode.USAGE, "--height is required"));
@@ -472,7 +537,42 @@ public final class Planner {
         }
         rehearse(new Command.Raise(key, Claims.floor(mark)), MessageCode.RAISE_REFUSED);
         guard();
+        if (intent.isFirstPlan() && !intent.has(Statement.IGNORE_RPC) && isFarAboveUnreadChain(mark)) {
+            return new Plan.Ask(Statement.ACCEPT_HALT);
+        }
         return submitUnlessItHalts(mark);
+    }
+
+    /**
+     * Refuses a mark far above the chain that RPC shows. Without RPC, only the mark and the nodes' requests show where the
+     * chain was, and a node may have been down for long. So that is a question, as in a takeover.
+     */
+    private boolean isFarAboveUnreadChain(HeightRoundStep mark) {
+        long reached = Math.max(
+                state.orElseThrow().mark().height(),
+                facts.shown().map(shown -> shown.at().height()).orElse(0L));
+        if (mark.height() - reached <= TakeOverChecks.NEAR) {
+            return false;
+        }
+        Optional<Long> newest = guards.height();
+        if (newest.isPresent() && mark.height() - newest.get() > TakeOverChecks.NEAR) {
+            throw new CommandException(
+                    MessageCode.RAISE_REFUSED,
+                    "--height is " + mark.height() + ", but RPC shows " + key.chainId() + " at height " + newest.get()
+                            + ". The validator would miss every block up to the mark",
+                    "Check the height. If the RPC node is behind, or the chain was rolled back from that height, add"
+                            + " --ignore-rpc.");
+        }
+        if (newest.isPresent()) {
+            return false;
+        }
+        long known = facts.holders().get().refusedHeights().stream().reduce(reached, Math::max);
+        if (mark.height() - known <= TakeOverChecks.NEAR) {
+            return false;
+        }
+        say("warning: RPC does not show the height of " + key.chainId() + ", and the cluster knows of no height above "
+                + known + ". The validator misses every block up to " + mark.height() + ".");
+        return intent.lacks(Statement.ACCEPT_HALT);
     }
 
     /** @param stated the floor, if the operator has given it */
@@ -505,12 +605,21 @@ public final class Planner {
                     Advice.of("If the chain was reset, and the old signer has signed since, give the state file that it"
                             + " wrote last. Never give a file from a backup."));
         }
-        rehearse(chain.raise(rehearsed, floor), MessageCode.RAISE_REFUSED);
+        rehearse(chain.raise(rehearsed, floor, bound.above(floor)), MessageCode.RAISE_REFUSED);
+        bound.requireNotAbove(after().mark());
         chain.requireNoVoteAbove(after(), floor);
         requireNoSignatureAbove(after().reached());
         // The leader has neither the operator's file nor the operator's addresses.
         if (intent.stage() != Stage.SUBMISSION && !isAlreadyOpen()) {
             Ground ground = chain.requireGround(after(), floor, stated.isPresent());
+            if (stated.isEmpty()
+                    && ground instanceof Ground.NetworkHeard
+                    && intent.stated().contains(Statement.HALTED_HEIGHT)) {
+                throw WaitingChain.uncheckedHeight(
+                        MessageCode.HALT_NOT_CONFIRMED,
+                        key.chainId(),
+                        "The state file is no evidence, so repeat the command without --chain-waits. ");
+            }
             signOn(ground, floor);
             if (chain.lacksOverride(ground, OpenVotes.heightAfter(floor))) {
                 return new Plan.Ask(Statement.NEVER_SIGNED, OpenVotes.heightAfter(floor));
@@ -642,6 +751,10 @@ public final class Planner {
     }
 
     private Plan submit() {
+        if (intent.has(Statement.IGNORE_HIGHER_STATE)
+                || (state.isEmpty() && after().enrolment() instanceof Enrolment.NewChain)) {
+            bound.overridden(after().mark()).ifPresent(this::say);
+        }
         return new Plan.Submit(commands, operatorsWord);
     }
 

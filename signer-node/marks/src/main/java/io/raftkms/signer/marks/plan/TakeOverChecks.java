@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 final class TakeOverChecks {
     /** A block explorer and a node that follows the chain can be a few blocks apart. */
-    private static final long NEAR = 10;
+    static final long NEAR = 10;
 
     private final Intent intent;
     private final Facts facts;
@@ -276,7 +276,7 @@ final class TakeOverChecks {
     }
 
     /** A mark that only RPC can confirm would keep such a chain halted for good. Empty for a key that the ledger has,
-     * and if only {@code --rpc} shows the chain: {@code state init} would then read no node, and be an override. */
+     * and if only {@code --rpc} shows the chain: {@code state init} would then read no node. */
     private Advice ifLostAndNeeded() {
         if (facts.ledger().key(intent.key()).isPresent() || !chain.hasRpc() || chain.hasGivenNodes()) {
             return Advice.NONE;

@@ -14,15 +14,18 @@ import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The rules of {@link Statement#CHAIN_WAITS}. With this statement a key signs at the halted height although its mark is
@@ -35,8 +38,7 @@ import java.util.function.Consumer;
  * <tr><td>the key was enrolled for a new chain, which still has no block<td>that enrollment
  * <tr><td>the chain has RPC, or several nodes and no state file<td>nothing else
  * <tr><td>the key is sealed, and {@link Statement#NEVER_USED_ELSEWHERE}<td>that statement
- * <tr><td>a state file that is no evidence, or a {@link Statement#SUSPECTED_HALT}<td>{@link Statement#NEVER_SIGNED}
- * <tr><td>otherwise<td>{@code --chain-waits} without a file, which states that the key has never signed there
+ * <tr><td>otherwise<td>{@link Statement#NEVER_SIGNED}
  * </table>
  */
 final class WaitingChain {
@@ -113,14 +115,27 @@ final class WaitingChain {
                 + " is halted: no request from its node was refused, and no RPC address shows a halt");
     }
 
-    /** The command that lets the key sign right above a floor, or right above its mark if that is in the same height. */
-    Command raise(LedgerState ledger, HeightRoundStep floor) {
+    /** A restored node that is cut off waits at an old height, so a height that only nodes report needs the operator's check. */
+    static CommandException uncheckedHeight(MessageCode code, String chainId, String first) {
+        return new CommandException(
+                code,
+                "--chain-waits --yes needs --height, because a node may be stuck at an earlier height than the chain",
+                Advice.of(
+                        first + "Look up the chain's newest block in a block explorer, and run: ",
+                        Remedy.run("state raise")
+                                .chain(chainId)
+                                .with("--height", Placeholder.HEIGHT, "--chain-waits")));
+    }
+
+    /** The command that lets the key sign right above a floor, or above its mark and a shown position in the same height. */
+    Command raise(LedgerState ledger, HeightRoundStep floor, Optional<ShownPosition> shown) {
         if (nodeAnswers()) {
             requireHaltAbove(floor);
         }
-        HeightRoundStep at = ledger.key(intent.key())
-                .map(KeyState::mark)
+        HeightRoundStep at = Stream.concat(
+                        ledger.key(intent.key()).map(KeyState::mark).stream(), shown.map(ShownPosition::at).stream())
                 .filter(mark -> mark.compareTo(floor) > 0 && mark.nextHeight() == floor.nextHeight())
+                .max(Comparator.naturalOrder())
                 .orElse(floor.height() == 0 ? LOWEST : floor);
         return new Command.Raise(
                 intent.key(), Claims.floor(at), ledger.version() >= KnownVersions.firstWithUnconfirmedMarks());
@@ -184,15 +199,13 @@ final class WaitingChain {
     }
 
     /**
-     * Whether the operator still has to be asked for the override. Whoever gives a state file relies on that file, and so has
-     * not chosen an override.
+     * Whether the operator still has to be asked for the override. Neither {@code --chain-waits} nor a state file
+     * chooses one.
      *
      * @param open the height at which the key would sign
      */
     boolean lacksOverride(Ground ground, long open) {
-        boolean chosen = intent.has(Statement.IGNORE_RPC)
-                || returnsUnused()
-                || !(intent.claim() instanceof Claim.FromFiles || intent.has(Statement.SUSPECTED_HALT));
+        boolean chosen = intent.has(Statement.IGNORE_RPC) || returnsUnused();
         if (chosen || !ground.equals(OpenHeightRule.WITHOUT_RPC)) {
             return false;
         }
@@ -246,8 +259,8 @@ final class WaitingChain {
         } else if (awaitsLaunch()) {
             return OpenHeightRule.NEW_CHAIN;
         }
-        boolean commandIsWord = !facts.chain().hasRpc() && (linked.count() == 1 || file.isPresent());
-        return commandIsWord ? rule.byOperatorsWord() : rule.byNetwork();
+        boolean mayAskForWord = !facts.chain().hasRpc() && (linked.count() == 1 || file.isPresent());
+        return mayAskForWord ? rule.byOperatorsWord() : rule.byNetwork();
     }
 
     /** The operator has stated that the key has never signed, and has only missed the chain's initial height. */

@@ -31,6 +31,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ImportRequest;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Stage;
@@ -66,6 +67,7 @@ class PlannerTest {
     private LedgerState ledger = LedgerState.EMPTY;
     private Holders holders = Holders.READY;
     private Optional<String> remoteLeader = Optional.empty();
+    private Optional<ShownPosition> shown = Optional.empty();
     private long index;
 
     @BeforeEach
@@ -565,7 +567,7 @@ class PlannerTest {
                 MessageCode.MARK_BELOW_SIGNATURE);
 
         apply(new Command.Enrol(KEY, floor(90)));
-        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.MARK_BELOW_SIGNATURE);
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS), MessageCode.MARK_BELOW_SIGNATURE);
         chain.unreadable = true;
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC), MessageCode.MARK_BELOW_SIGNATURE);
     }
@@ -576,11 +578,11 @@ class PlannerTest {
         apply(new Command.Enrol(KEY, floor(90)));
         chain.halted = true;
         chain.thirdNodeIsSilent(trusted);
-        Intent yes = Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT);
+        Intent detected = Intent.of(KEY, DETECTED, CHAIN_WAITS);
 
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
-        assertRefused(yes, MessageCode.WATCH_NOT_DONE);
-        Failure refusal = ((Plan.Refuse) plan(yes)).failure();
+        assertRefused(detected, MessageCode.WATCH_NOT_DONE);
+        Failure refusal = ((Plan.Refuse) plan(detected)).failure();
         assertThat(refusal.detail()).contains("node third");
         assertThat(refusal.advice().remedies())
                 .singleElement()
@@ -589,7 +591,7 @@ class PlannerTest {
         assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
 
         chain.silentNodes.clear();
-        assertThat(plan(yes)).isInstanceOf(Plan.Submit.class);
+        carryOut(answer(detected, HALTED_HEIGHT, "101"));
     }
 
     @Test
@@ -608,7 +610,8 @@ class PlannerTest {
         chain.unreadable = true;
         holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L), List.of());
 
-        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.USAGE);
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
         assertThat(word(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isPresent();
     }
@@ -791,9 +794,11 @@ class PlannerTest {
 
         chain.hasRpc = false;
         chain.unreadable = true;
-        assertThat(word(Intent.of(KEY, new Claim.FirstMark(floor(100))))).isPresent();
-        apply(new Command.Enrol(KEY, floor(100)));
-        assertThat(word(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isPresent();
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
+        assertThat(trust()).isEqualTo(MarkTrust.NONE);
+        Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS, HALTED_HEIGHT);
+        assertRefused(answer(waits, Statement.NEVER_SIGNED, ""), MessageCode.HALT_NOT_CONFIRMED);
+        assertThat(word(answer(waits, Statement.NEVER_SIGNED, Statement.NEVER))).isPresent();
     }
 
     @Test
@@ -843,7 +848,7 @@ class PlannerTest {
         chain.halted = true;
         chain.secondNodeHas(precommit(102), false);
 
-        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT));
+        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.of(KEY, DETECTED, CHAIN_WAITS));
 
         assertThat(refusal.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
         assertThat(refusal.failure().advice().remedies())
@@ -859,7 +864,8 @@ class PlannerTest {
         chain.halted = true;
         chain.hasRpc = hasRpc;
         chain.unreadable = unreadable;
-        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS)))
+                .isInstanceOf(hasRpc ? Plan.Submit.class : Plan.Ask.class);
 
         chain.linked = LinkedNodes.of(List.of("link-1", "link-2"));
 
@@ -898,7 +904,8 @@ class PlannerTest {
 
         assertRefused(intent, MessageCode.WATCH_NOT_DONE);
         chain.silentNodes.clear();
-        carryOut(intent);
+        assertRefused(intent, MessageCode.HALT_NOT_CONFIRMED);
+        carryOut(answer(Intent.takeOver(KEY, file(90), OLD_SIGNER_STOPPED, CHAIN_WAITS), HALTED_HEIGHT, "101"));
     }
 
     @Test
@@ -918,7 +925,7 @@ class PlannerTest {
         "100, 1, true, false, NEXT_BLOCK",
         "110, 1, true, false, NONE",
         "99, 1, true, false, NONE",
-        "100, 2, false, true, NEXT_BLOCK"
+        "100, 1, false, true, NONE"
     })
     void typedMarkGetsNoTrustIfAnUnreadNodeMayHaveVotedAboveIt(
             long height, int nodes, boolean hasRpc, boolean unreadable, MarkTrust trust) {
@@ -972,6 +979,66 @@ class PlannerTest {
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
     }
 
+    static Stream<Intent> marksFromAHeight() {
+        return Stream.of(
+                Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), OLD_SIGNER_STOPPED),
+                Intent.of(KEY, new Claim.FirstMark(floor(100))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("marksFromAHeight")
+    void markFromAHeightIsLiftedToAShownPosition(Intent intent) {
+        HeightRoundStep prevote = new HeightRoundStep(101, 0, Step.PREVOTE);
+        shown = Optional.of(ShownPosition.of(prevote, "state.json"));
+
+        carryOut(intent);
+
+        assertThat(state().mark()).isEqualTo(prevote);
+    }
+
+    @ParameterizedTest
+    @MethodSource("marksFromAHeight")
+    void greatLiftIsAskedForAndOnlyTheOverrideAvoidsIt(Intent intent) {
+        shown = Optional.of(ShownPosition.of(precommit(900), "state.json"));
+        LedgerState before = ledger;
+
+        carryOut(answer(intent, Statement.ACCEPT_HALT, ""));
+        assertThat(state().mark()).isEqualTo(precommit(900));
+
+        ledger = before;
+        carryOut(intent.statingIf(true, Statement.IGNORE_HIGHER_STATE));
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
+    }
+
+    @Test
+    void shownPositionRefusesALowerFileAndALowerHaltUntilTheMarkWasLoweredPastIt() {
+        shown = Optional.of(ShownPosition.of(precommit(900), "state.json"));
+        assertRefused(Intent.of(KEY, file(100), OLD_SIGNER_STOPPED), MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Enrol(KEY, floor(90), true));
+        Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS, Statement.IGNORE_RPC);
+        assertRefused(waits, MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Raise(KEY, floor(900)));
+        apply(new Command.Lower(KEY, HeightRoundStep.endOf(100), true, "reset"));
+        assertThat(plan(waits)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void raiseFarAboveTheChainIsRefusedAndWithoutItsHeightAskedFor() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        Intent far = Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(111))));
+
+        assertThat(plan(Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(110))))))
+                .isInstanceOf(Plan.Submit.class);
+        assertRefused(far.statingIf(true, Statement.ACCEPT_HALT), MessageCode.RAISE_REFUSED);
+        assertThat(plan(far.statingIf(true, Statement.IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(far.at(Stage.SUBMISSION))).isInstanceOf(Plan.Submit.class);
+
+        chain.unreadable = true;
+        carryOut(answer(far, Statement.ACCEPT_HALT, ""));
+    }
+
     private Intent answer(Intent intent, Statement expected, String typed) {
         Plan.Ask question = (Plan.Ask) plan(intent);
         assertThat(question.statement()).isEqualTo(expected);
@@ -1008,7 +1075,8 @@ class PlannerTest {
                         () -> chain.linked,
                         chain,
                         remoteLeader,
-                        Instant.EPOCH));
+                        Instant.EPOCH,
+                        shown));
     }
 
     private void sealAt(long height) {

@@ -52,7 +52,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         String publicKey = options.publicKey() == null
                 ? defined.map(ChainDefinition::publicKey).orElse(null)
                 : options.publicKey();
-        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options);
+        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options, chain.hasRpc());
         // A node that is connected has the right settings already.
         boolean connected = TakeOverProgress.isConnected(connection.status(), id);
         String toDo = connected ? STOP_ONLY : steps.switchOver();
@@ -84,7 +84,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
                 steps.lines().stream().map(TakeOver::setting).toList(),
                 run::say,
                 height -> {
-                    if (!opened && enrolment.offerToOpen(height, mayAsk, chain.hasRpc())) {
+                    if (!opened && enrolment.offerToOpen(height, mayAsk)) {
                         run.say(RESTART);
                     }
                 });

@@ -19,6 +19,7 @@ import io.raftkms.signer.operator.state.FilesDeclined;
 import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.state.StateImport;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,22 +43,27 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class TakeOverEnrolment {
     /** The operator has not seen the questions about a halt in advance, so no option answers them. */
-    private static final Set<Statement> SUSPECTED_HALT =
-            Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
+    private final Set<Statement> suspectedHalt =
+            EnumSet.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
 
     private final CommandRun run;
     private final String id;
     private final @Nullable String publicKey;
     private final TakeOverOptions options;
+    private final boolean hasRpc;
     private List<Path> files;
 
     /** @param publicKey null for the only key of a chain in the member's file */
-    TakeOverEnrolment(CommandRun run, String id, @Nullable String publicKey, TakeOverOptions options) {
+    TakeOverEnrolment(CommandRun run, String id, @Nullable String publicKey, TakeOverOptions options, boolean hasRpc) {
         this.run = run;
         this.id = id;
         this.publicKey = publicKey;
         this.options = options;
+        this.hasRpc = hasRpc;
         this.files = options.stateFiles();
+        if (options.states(Statement.IGNORE_HIGHER_STATE)) {
+            suspectedHalt.add(Statement.IGNORE_HIGHER_STATE);
+        }
     }
 
     /** @param steps shown when the operator is told to stop the old signer */
@@ -140,10 +146,9 @@ final class TakeOverEnrolment {
      * Asks for the statement that the chain waits, or prints the command that makes it.
      *
      * @param mayAsk false if the command line shows that a script runs, even on a terminal
-     * @param hasRpc whether the plan can look for the key's vote at that height
      * @return whether the statement was made, now or earlier
      */
-    boolean offerToOpen(long height, boolean mayAsk, boolean hasRpc) {
+    boolean offerToOpen(long height, boolean mayAsk) {
         if (keys().anyMatch(key -> key.isOpenAt(height))) {
             return true;
         }
@@ -153,7 +158,7 @@ final class TakeOverEnrolment {
                 if (plan.failure() != null) {
                     throw plan.failure().toException();
                 }
-                run.say(options.withoutQuestions(files, OptionalLong.of(height), rejectsFiles(plan))
+                run.say(options.withoutQuestions(files, OptionalLong.of(height), needsOverride(plan))
                         .at(file())
                         .sentence());
                 return false;
@@ -162,9 +167,9 @@ final class TakeOverEnrolment {
                     + " was refused, so the chain may wait for"
                     + " this validator. If it does not, press Enter at the next question.");
             if (files.isEmpty()) {
-                raise(Optional.empty(), SUSPECTED_HALT);
+                raise(Optional.empty(), suspectedHalt);
             } else {
-                fromFiles(read(), SUSPECTED_HALT, "");
+                fromFiles(read(), suspectedHalt, "");
             }
             return true;
         } catch (CommandException refused) {
@@ -178,14 +183,12 @@ final class TakeOverEnrolment {
 
     private PlanRequest opening() {
         return files.isEmpty()
-                ? request(PlanRequest.Wanted.higherMark(Optional.empty()), SUSPECTED_HALT)
-                : request(read(), SUSPECTED_HALT);
+                ? request(PlanRequest.Wanted.higherMark(Optional.empty()), suspectedHalt)
+                : request(read(), suspectedHalt);
     }
 
-    private boolean rejectsFiles(PlanReport opening) {
-        return !files.isEmpty()
-                && opening.question() != null
-                && opening.question().statement().equals(Statement.NEVER_SIGNED.name());
+    private static boolean needsOverride(PlanReport opening) {
+        return opening.question() != null && opening.question().statement().equals(Statement.NEVER_SIGNED.name());
     }
 
     /** The command for a script that has come to a question. */
@@ -195,8 +198,9 @@ final class TakeOverEnrolment {
             return options.withoutQuestions(files, OptionalLong.of(question.height()), true);
         }
         OptionalLong waitsAt = run.connection().status().assessment().waitsAt(id);
-        boolean rejected = waitsAt.isPresent() && !files.isEmpty() && rejectsFiles(change().preview(opening()));
-        return options.withoutQuestions(files, waitsAt, rejected);
+        boolean overrides =
+                waitsAt.isPresent() && (files.isEmpty() ? !hasRpc : needsOverride(change().preview(opening())));
+        return options.withoutQuestions(files, waitsAt, overrides);
     }
 
     private EnrolmentReport fromFiles(StateImport read, Set<Statement> stated, String steps) {
@@ -226,7 +230,9 @@ final class TakeOverEnrolment {
     }
 
     private MarkChange change() {
-        return new MarkChange(run.connection(), options.command(), run::say).orWithoutTerminal(this::withoutQuestions);
+        return new MarkChange(run.connection(), options.command(), run::say)
+                .besideTmkms(run.environment().directory())
+                .orWithoutTerminal(this::withoutQuestions);
     }
 
     private StateImport read() {

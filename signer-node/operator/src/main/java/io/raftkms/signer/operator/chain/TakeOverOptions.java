@@ -48,7 +48,8 @@ public record TakeOverOptions(
                 && initialHeight.isEmpty()
                 && height.isEmpty()
                 && publicKey == null
-                && !states(Statement.CHAIN_HEIGHT);
+                && !states(Statement.CHAIN_HEIGHT)
+                && !states(Statement.IGNORE_HIGHER_STATE);
     }
 
     /** The command as it was given. */
@@ -67,7 +68,7 @@ public record TakeOverOptions(
      *
      * @param files empty to take the chain over by its height
      * @param waitsAt the height at which the chain seems to wait for this validator
-     * @param rejected whether the plan rejects the files as evidence for that height
+     * @param rejected whether the plan has no evidence for that height, and so asks for the override
      */
     public Advice withoutQuestions(List<Path> files, OptionalLong waitsAt, boolean rejected) {
         // The operator vouches for the height after this one, so a height that was given earlier must still fit.
@@ -89,9 +90,7 @@ public record TakeOverOptions(
                 "Run the command without options on a terminal, or answer with options. Stop the old signer permanently. "
                         + StopOrder.NODE_FIRST,
                 halt,
-                files.isEmpty()
-                        ? byHeight(command, waitsAt, newest == Placeholder.HEIGHT)
-                        : byFiles(command, waitsAt, rejected),
+                files.isEmpty() ? byHeight(command, waitsAt, newest, rejected) : byFiles(command, waitsAt, rejected),
                 files.isEmpty() || !stateFiles.isEmpty()
                         ? Advice.NONE
                         : Advice.of(
@@ -99,7 +98,22 @@ public record TakeOverOptions(
                                 stopped.with("--height", Placeholder.HEIGHT).asOptional()));
     }
 
-    private Advice byHeight(Remedy command, OptionalLong waitsAt, boolean lacksHeight) {
+    private Advice byHeight(Remedy command, OptionalLong waitsAt, Object newest, boolean rejected) {
+        boolean lacksHeight = newest == Placeholder.HEIGHT;
+        String alternatives = height.isEmpty() && initialHeight.isEmpty()
+                ? "\nA chain without a block needs the old signer's state file with --state, or --new-chain if the"
+                        + " key has never signed under this chain id."
+                : "";
+        if (rejected) {
+            return Advice.of(
+                    " " + (lacksHeight ? "HEIGHT is the chain's newest block. " : "")
+                            + "Give the old signer's newest state file with --state, if you have it. "
+                            + SigningTwice.TRY_RPC + "\n" + SigningTwice.beforeOverride(waitsAt.orElseThrow()),
+                    command.asOptional(),
+                    "\nOtherwise enroll the key, so that it signs after new blocks: ",
+                    others.with("--old-signer-stopped", "--height", newest).asOptional(),
+                    alternatives);
+        }
         return Advice.of(
                 waitsAt.isEmpty()
                         ? ""
@@ -107,10 +121,7 @@ public record TakeOverOptions(
                                 + SigningTwice.from(waitsAt.getAsLong()),
                 lacksHeight ? " Then run this with the height of the chain's newest block: " : " Then run: ",
                 command,
-                height.isEmpty() && initialHeight.isEmpty()
-                        ? "\nA chain without a block needs the old signer's state file with --state, or --new-chain if the"
-                                + " key has never signed under this chain id."
-                        : "");
+                alternatives);
     }
 
     private Advice byFiles(Remedy command, OptionalLong waitsAt, boolean rejected) {

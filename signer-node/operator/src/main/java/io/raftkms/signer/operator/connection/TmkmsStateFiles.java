@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Notice;
@@ -103,6 +104,12 @@ public final class TmkmsStateFiles {
                         + " started. If the following file is somewhere else, it is an old copy: press Enter, and give"
                         + " the right file with --state."));
         return files.stream().map(FoundStateFile::path).toList();
+    }
+
+    /** The highest position in the files of a chain. */
+    public Optional<ShownPosition> highest(String chainId) {
+        return ShownPosition.highest(filesOf(chainId)
+                .flatMap(file -> file.at().map(at -> ShownPosition.of(at, file.path())).stream()));
     }
 
     /** A file of the chain whose position is above that of an exported state file. */

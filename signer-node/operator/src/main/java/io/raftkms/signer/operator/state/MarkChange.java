@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.state;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ConfirmReport;
 import io.raftkms.signer.admin.api.ConfirmRequest;
@@ -12,6 +13,7 @@ import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.api.StopOrder;
@@ -20,13 +22,17 @@ import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.io.EnvironmentAuthorities;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.connection.TmkmsStateFiles;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.rpc.ChainReading;
 import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -51,6 +57,7 @@ public final class MarkChange {
 
     private Optional<StateImport> files = Optional.empty();
     private boolean filesAreOffered;
+    private Optional<TmkmsStateFiles> left = Optional.empty();
     private Optional<String> nodeSteps = Optional.empty();
     private Optional<Function<PlanReport.Question, Advice>> scripted = Optional.empty();
 
@@ -90,6 +97,17 @@ public final class MarkChange {
         return from(found);
     }
 
+    /**
+     * The mark must not start below a state file that tmkms has left.
+     *
+     * @param current the current directory
+     */
+    public MarkChange besideTmkms(Path current) {
+        Path file = connection.configuration().file();
+        left = Optional.of(new TmkmsStateFiles(ConfigurationCheck.valid(file, ConfigurationFile.read(file)), current));
+        return this;
+    }
+
     /** These steps are shown when the operator is told to stop the old signer. */
     public MarkChange showing(String steps) {
         nodeSteps = Optional.of(steps);
@@ -116,8 +134,11 @@ public final class MarkChange {
 
     /** Version 0.3.0 rejects the name of a suspected halt, and would take an outdated state file as an override. */
     private PlanReport planOfMember(PlanRequest request) {
+        // StateImport has compared its files with those of tmkms, which may still be writing.
+        Optional<ShownPosition> found =
+                left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
         try {
-            return connection.call(AdminRoute.PLAN, request, PLAN);
+            return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.USAGE
                     || !request.stated().contains(Statement.SUSPECTED_HALT.name())) {
@@ -248,10 +269,12 @@ public final class MarkChange {
         Statement statement = Statement.valueOf(question.statement());
         boolean waits = command.arguments().contains("--chain-waits");
         boolean stopped = isAboutHalt(statement);
+        boolean raises = command.command().contains("raise");
         Remedy answering = command.withIf(!stopped, "--old-signer-stopped")
-                .withIf(waits && !command.arguments().contains("--yes"), "--yes");
+                .withIf(raises && !command.arguments().contains("--height"), "--height", Placeholder.HEIGHT)
+                .withIf(waits && !raises && !command.arguments().contains("--yes"), "--yes");
         String checks = (stopped ? "" : "Stop the old signer permanently. " + StopOrder.NODE_FIRST + " ")
-                + (waits ? "Check in a block explorer that the chain is halted. " : "");
+                + (waits ? "Check in a block explorer that the chain is halted, and which block is its newest. " : "");
         return statement == Statement.NEVER_SIGNED
                 ? Advice.of(
                         checks + "Give the state file that the old signer wrote last, if you have it. "

@@ -167,8 +167,8 @@ public final class StateRecovery {
     private void askForHeights() {
         List<String> typed = new ArrayList<>();
         for (Chain chain : lines(line -> MessageCode.WATCH_NOT_DONE.code().equals(line.code()))) {
-            // On a halted chain with RPC, the height overrides a check. Only the option is deliberate enough for that.
-            if (wanted.chainWaits() && chain.mayPass()) {
+            // On a halted chain, the height overrides a check. Only the option is deliberate enough for that.
+            if (wanted.chainWaits()) {
                 continue;
             }
             say(chain.chainId() + ": " + chain.reason());

@@ -84,9 +84,11 @@ class HaltedChainCommandsTest {
         assertThat(run(22, "state raise --chain-waits"))
                 .contains("RK-2517", "no sign that chain " + TestMembers.CHAIN + " is halted");
         assertThat(run(22, "state raise --chain-waits --rpc " + node.uri()))
-                .contains("halted at height 501", "RK-2518", "--chain-waits --yes");
+                .contains("halted at height 501", "RK-2518", "--height HEIGHT");
+        assertThat(run(2, "state raise --chain-waits --yes --rpc " + node.uri()))
+                .contains("needs --height");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
-        assertThat(run(0, "state raise --chain-waits --yes --rpc " + node.uri()))
+        assertThat(run(0, "state raise --chain-waits --height 500 --rpc " + node.uri()))
                 .contains("at or below height 500", "Restart the validator node");
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
@@ -105,9 +107,45 @@ class HaltedChainCommandsTest {
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
         assertThat(state().paused()).isFalse();
 
-        runAsIs(0, takeOver + options + "500 --chain-waits");
+        assertThat(runAsIs(22, takeOver + options + "500 --chain-waits")).contains("RK-2518", "--ignore-rpc");
+        assertThat(signs(501, Step.PREVOTE, Requests.BLOCK)).isFalse();
+
+        runAsIs(0, takeOver + options + "500 --chain-waits --ignore-rpc");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
         runAsIs(0, takeOver + options + "500 --chain-waits");
+    }
+
+    @Test
+    void withoutRpcNeitherInitNorChainWaitsOpensAHeight() {
+        run(0, "state init --height 500");
+        assertThat(run(22, "state raise --height 500 --chain-waits --yes")).contains("RK-2518", "--ignore-rpc");
+
+        assertThat(signs(501, Step.PREVOTE, Requests.BLOCK)).isFalse();
+    }
+
+    @Test
+    void stateFileOfTmkmsBoundsATypedMark() throws IOException {
+        Files.writeString(
+                members.configuration(name).home().resolve(TestMembers.CHAIN + "_priv_validator_state.json"),
+                "{\"height\":\"99\",\"round\":\"0\",\"step\":1,\"block_id\":null}");
+
+        run(0, "state init --height 23");
+        run(0, "state init --height 23");
+
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(99, 0, Step.PREVOTE));
+    }
+
+    @Test
+    void overrideSetsAWrongStateFileAside() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"9000\",\"round\":0,\"step\":3}");
+        run(22, "state import " + file);
+        Files.writeString(file, "{\"height\":\"500\",\"round\":0,\"step\":3}");
+        String takeOver = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped --state " + file;
+
+        assertThat(runAsIs(22, takeOver)).contains("RK-2516", "9000/0/precommit");
+        runAsIs(0, takeOver + " --ignore-higher-state");
+
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(500, 0, Step.PRECOMMIT));
     }
 
     @Test
@@ -144,7 +182,8 @@ class HaltedChainCommandsTest {
         run(0, "state init --height 501 --round 0 --step proposal");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
 
-        assertThat(run(0, "state raise --height 500 --chain-waits")).contains("at or below 501/0/proposal");
+        assertThat(run(0, "state raise --height 500 --chain-waits --ignore-rpc"))
+                .contains("at or below 501/0/proposal");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
 
         assertThat(run(0, "state raise --height 501 --rpc " + node.uri()))
@@ -181,11 +220,14 @@ class HaltedChainCommandsTest {
     }
 
     @Test
-    void aMarkAboveAChainThatNeedsThisValidatorIsWarnedOf() {
+    void aMarkAboveAChainThatNeedsThisValidatorIsRefusedOrWarnedOf() {
         run(0, "state init --height 20");
         node.makes(1);
 
-        assertThat(run(0, "state raise --height 9000 --rpc " + node.uri())).contains("the chain halts");
+        assertThat(run(22, "state raise --height 9000 --rpc " + node.uri())).contains("RK-2501");
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
+        assertThat(run(0, "state raise --height 9000 --ignore-rpc --rpc " + node.uri()))
+                .contains("the chain halts");
     }
 
     @Test
@@ -338,6 +380,7 @@ class HaltedChainCommandsTest {
     @Test
     void anUnconfirmedMarkIsNotHandedToAnotherSignerUnlessTheOperatorVouchesForIt() {
         run(0, "state init --height 20");
+        run(0, "state raise --height 20 --chain-waits --ignore-rpc");
         assertThat(signs(21, Step.PREVOTE, Requests.BLOCK)).isTrue();
 
         assertThat(run(22, "state export --final --yes --out a.json"))
@@ -354,8 +397,9 @@ class HaltedChainCommandsTest {
 
     /** A move that is called off: the file holds only what the operator gave. */
     @Test
-    void theMarkOfAnEnrolmentCanBeTakenBack() {
-        run(0, "state init --height 20");
+    void theMarkOfAnEnrolmentCanBeTakenBack() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
+        run(0, "state import --old-signer-stopped " + file);
 
         assertThat(run(0, "state export --final --yes --out a.json")).contains("the chain has not confirmed this mark");
     }

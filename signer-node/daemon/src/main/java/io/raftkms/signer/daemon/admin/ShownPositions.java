@@ -1,0 +1,103 @@
+package io.raftkms.signer.daemon.admin;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.signer.admin.api.ShownPosition;
+import io.raftkms.signer.admin.api.ShownPosition.OfKey;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.daemon.calls.PeerCalls;
+import io.raftkms.signer.io.Json;
+import io.raftkms.signer.signing.peer.PeerService;
+import io.vertx.ext.web.Router;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Remembers the highest {@link ShownPosition} of each key. The Raft log has no entry for a key that is not enrolled, so
+ * each member keeps a file. A position goes to every member that answers, and a plan asks all of them. Any two majorities
+ * therefore share it. A member of an older release keeps nothing.
+ */
+@NullMarked
+public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKey> {
+    public static final String FILE = "shown.json";
+
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+
+    private final ClusterMember member;
+    private final Path file;
+    private final Executor blocking;
+
+    public ShownPositions(ClusterMember member, Path dataDirectory, Executor blocking) {
+        this.member = member;
+        this.file = dataDirectory.resolve(FILE);
+        this.blocking = blocking;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.SHOW_POSITION, this::exchange);
+    }
+
+    @Override
+    public CompletableFuture<OfKey> answer(MemberId caller, OfKey offered) {
+        return CompletableFuture.supplyAsync(() -> keep(offered), blocking);
+    }
+
+    /** Passes a position on, and gives the highest that any member has. Fails only if this member's own file does. */
+    CompletableFuture<OfKey> exchange(OfKey offered) {
+        return answer(member.self(), offered).thenCompose(own -> {
+            CompletableFuture<OfKey> highest = CompletableFuture.completedFuture(own);
+            for (MemberId other : member.group().voters()) {
+                if (!other.equals(member.self())) {
+                    highest = highest.thenCombine(
+                            PeerCalls.SHOWN_POSITION
+                                    .ask(member, other, own, ANSWER)
+                                    .exceptionally(silent -> own),
+                            ShownPositions::higher);
+                }
+            }
+            return highest;
+        });
+    }
+
+    private static OfKey higher(OfKey one, OfKey other) {
+        Stream<ShownPosition> both =
+                Stream.concat(Stream.ofNullable(one.highest()), Stream.ofNullable(other.highest()));
+        return new OfKey(
+                one.chainId(), one.publicKey(), ShownPosition.highest(both).orElse(null));
+    }
+
+    private synchronized OfKey keep(OfKey offered) {
+        try {
+            List<OfKey> all = new ArrayList<>();
+            if (!Files.notExists(file)) {
+                all.addAll(List.of(Json.LENIENT.readValue(Files.readAllBytes(file), OfKey[].class)));
+            }
+            OfKey highest =
+                    higher(all.stream().filter(offered::isSameKey).findFirst().orElse(offered), offered);
+            if (highest.highest() != null && !all.contains(highest)) {
+                all.removeIf(offered::isSameKey);
+                all.add(highest);
+                DurableFiles.replace(file, Json.LENIENT.writeValueAsBytes(all));
+            }
+            return highest;
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_UNREADABLE,
+                    file + " cannot be read or written, and it records how far other signers have signed",
+                    "Check the file's owner and the free space. If it is damaged, delete it, and give the old signer's"
+                            + " newest state file to the takeover.");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.signer.admin.api.ShownPosition;
+import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.marks.origin.SignedHeights;
+import io.raftkms.signer.operator.text.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Tells the cluster how far an old signer's directory says that a key has signed. The directory may be gone at the takeover. */
+@NullMarked
+final class OldSignerPositions {
+    private OldSignerPositions() {}
+
+    /** @param places where the old signer's state may be */
+    static void show(CommandRun run, KeyId key, List<Path> places) {
+        Optional<ShownPosition> highest = ShownPosition.highest(
+                places.stream().filter(Files::isRegularFile).flatMap(file -> read(run, file, key).stream()));
+        if (highest.isEmpty() || run.dryRun()) {
+            return;
+        }
+        try {
+            run.connection().call(AdminRoute.SHOW_POSITION, ShownPosition.OfKey.of(key, highest));
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+                throw failed;
+            }
+            run.say("warning: this member is too old to remember that " + key.chainId() + " was signed up to "
+                    + highest.get().at() + ". If the chain is below that, take it over with --state");
+        }
+    }
+
+    private static Optional<ShownPosition> read(CommandRun run, Path file, KeyId key) {
+        try (InputStream in = Files.newInputStream(file)) {
+            if (file.endsWith(SignedHeights.FILE)) {
+                return SignedHeights.in(file.getParent()).passed(key).map(at -> ShownPosition.of(at, file));
+            }
+            Optional<ShownPosition> position = ShownPosition.in(
+                    new SignerFile(file.toString(), in.readNBytes(FileKind.STATE.maxBytes() + 1), null), key);
+            if (position.isEmpty()) {
+                run.say("warning: " + file + " is damaged, or of another key, so it cannot bound the key's mark");
+            }
+            return position;
+        } catch (IOException e) {
+            throw Text.notRead(file, e);
+        }
+    }
+}
