@@ -80,7 +80,10 @@ public record ChainAddition(
             for (String id : chosen) {
                 try {
                     IncomingChain chain = old.isPresent() ? old.get().chain(id) : IncomingChain.named(id);
-                    steps.add(plan(chain, known, opened));
+                    Step step = plan(chain, known, opened);
+                    old.ifPresent(
+                            signer -> OldSignerPositions.show(run, step.wanted().key(), signer.statePlaces(id)));
+                    steps.add(step);
                 } catch (CommandException e) {
                     if (from == null) {
                         throw e;

@@ -53,9 +53,14 @@ interface OldSigner {
         return ports;
     }
 
+    /** Every place that may show how far the key has signed. A copy is outdated, but still a lower bound. */
+    default List<Path> statePlaces(String id) {
+        return chain(id).stateFiles();
+    }
+
     /**
-     * Finds a key of a home that was copied from another host, or out of a container. Never use this for a state file,
-     * whose copy is outdated.
+     * Finds a key of a home that was copied from another host, or out of a container. A state file that is found in this way
+     * is only a lower bound.
      *
      * @return the configured path if it is readable; else its longest ending that exists in the home, if there is any
      */

@@ -114,6 +114,15 @@ final class TmkmsChains implements OldSigner {
                 notes);
     }
 
+    @Override
+    public List<Path> statePlaces(String id) {
+        List<Path> places = new ArrayList<>(List.of(tmkms.home().resolve(SignedHeights.FILE)));
+        for (Path path : tmkms.chain(id).state().possiblePaths(tmkms.home(), currentDirectory)) {
+            OldSigner.findKey(path, tmkms.home()).ifPresent(places::add);
+        }
+        return places;
+    }
+
     private IncomingChain.Key key(TmkmsFile.Chain chain, List<String> notes) {
         if (!chain.devices().isEmpty()) {
             notes.add("Its key is in a device. " + deviceSetup(chain.devices().get(0)));
