@@ -131,13 +131,23 @@ class ReasonAdviceTest {
         assertThat(commands).as(refused.next()).hasSize(commandOf(code).isEmpty() ? 0 : 1);
         for (String command : commands) {
             assertThat(command).startsWith(commandOf(code) + " ");
-            StatusScene.Run run = runs.computeIfAbsent(command, line -> scene.runIn(homes, line));
+            StatusScene.Run run = runs.computeIfAbsent(command, this::runWithOverrideIfAsked);
             // What doctor finds depends on the machine.
             List<Integer> expected = commandOf(code).equals("doctor") ? List.of(0, 25) : List.of(0);
             assertThat(run.exitCode())
                     .as("%s%n%s%s", command, run.out(), run.err())
                     .isIn(expected);
         }
+    }
+
+    /** The chain has no RPC, so a halted height opens only with an override that the operator chooses. */
+    private StatusScene.Run runWithOverrideIfAsked(String command) {
+        StatusScene.Run run = scene.runIn(homes, command);
+        if (!command.contains("--chain-waits")) {
+            return run;
+        }
+        assertThat(run.exitCode()).as("without an override: %s", command).isEqualTo(22);
+        return scene.runIn(homes, command + " --ignore-rpc");
     }
 
     /** The node has not asked for 20 s since. */
