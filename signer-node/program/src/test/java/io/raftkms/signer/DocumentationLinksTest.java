@@ -56,6 +56,8 @@ class DocumentationLinksTest {
     void everyPageIsInAnIndex() throws IOException {
         List<Path> pages = pages(ROOT.resolve("docs"));
         Set<Path> listed = new HashSet<>(Set.of(ROOT.resolve("docs/README.md")));
+        Path readme = ROOT.resolve("README.md");
+        matches(LINK, prose(readme)).forEach(link -> listed.add(target(readme, link)));
         for (Path page : pages) {
             if (page.endsWith("README.md")) {
                 matches(LINK, prose(page)).forEach(link -> listed.add(target(page, link)));
