@@ -128,7 +128,7 @@ ensure_portable() {
   portable=$root/signer-node/target/portable/raftkms-$version
   tarball=signer-node/target/raftkms-$version-portable.tar.gz
   if [ ! -f "$tarball" ] || has_newer_source "$tarball" deploy; then
-    step portable deploy/build/dist/package --portable "$root/signer-node/target" "$version" || return
+    step portable deploy/build/dist/package "$root/signer-node/target" "$version" || return
   fi
   "$portable/bin/prepare"
 }

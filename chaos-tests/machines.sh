@@ -120,7 +120,7 @@ make_package() {
   ln -s "$root"/signer-node/target/{lib,"raftkms-signer-node-$version.jar"} build/
   touch build/sbom/{THIRD-PARTY.txt,sbom.json}
   export SOURCE_DATE_EPOCH=$EPOCHSECONDS RAFTKMS_MAINTAINER='Nobody <nobody@example.invalid>'
-  "$root/deploy/build/dist/package" --portable "$work/build" "$version"
+  "$root/deploy/build/dist/package" "$work/build" "$version"
   "$root/deploy/build/debian/package" "build/portable/raftkms-$version" "$version" "$work/release/raftkms.deb"
 }
 

@@ -66,15 +66,8 @@ jobs:
           - .ci/guides
           - .ci/release --portable 0.3.1 && RAFTKMS_DEB=$PWD/target/release/0.3.1/raftkms_0.3.1_all.deb chaos-tests/suites/hosts
           - .ci/release --portable 0.3.1 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.3.1
-          - chaos-tests/suites/kubernetes
-          # The native program
-          - .ci/native
           - .ci/release 0.3.1 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.3.1
-          - .ci/release 0.3.1 && chaos-tests/suites/tarball target/release/0.3.1/raftkms-0.3.1-linux-x86_64.tar.gz
-          - .ci/release 0.3.1 && RAFTKMS_GUIDES_ONLY="switch portable" .ci/guides target/release/0.3.1
-          - >-
-            .ci/release 0.3.1 && tar -C target -xzf target/release/0.3.1/raftkms-0.3.1-linux-x86_64.tar.gz &&
-            echo lifecycle interop keys trust | RAFTKMS_LAUNCHER=$PWD/target/raftkms-0.3.1/bin/raftkms xargs -n 1 sh -c 'chaos-tests/suites/$0'
+          - chaos-tests/suites/kubernetes
     env:
       COMMAND: ${{ matrix.command }}
     steps:
@@ -83,13 +76,12 @@ jobs:
           persist-credentials: false
           # Some suites build earlier releases.
           fetch-depth: 0
-      - uses: ./.github/actions/java
-      # Sets GRAALVM_HOME, for the native program and the trials on JDK 25.
-      - uses: graalvm/setup-graalvm@v1
+      # Sets JAVA_HOME_25_X64, for the trials on JDK 25. The next step makes JDK 17 the default.
+      - uses: actions/setup-java@v5
         with:
-          distribution: graalvm-community
+          distribution: temurin
           java-version: "25"
-          set-java-home: "false"
+      - uses: ./.github/actions/java
       # Ubuntu needs Debian's keys to build the image and the test hosts.
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring mmdebstrap ansible-core iproute2 jq
       - name: Install Kubernetes and the operators' schemas
@@ -105,8 +97,8 @@ jobs:
       - name: Run the command
         timeout-minutes: 280
         run: |
-          sudo -H env CI=true RAFTKMS_NO_SKIP=yes PATH="$JAVA_HOME/bin:$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" \
-            JAVA_HOME_25="$GRAALVM_HOME" RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
+          sudo -H env CI=true RAFTKMS_NO_SKIP=yes PATH="$JAVA_HOME/bin:$PATH" JAVA_HOME="$JAVA_HOME" \
+            JAVA_HOME_25="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
             RAFTKMS_OPERATOR_CRDS="$RUNNER_TEMP/schemas" bash -c "$COMMAND"
       - uses: ./.github/actions/diagnostics
         if: failure()

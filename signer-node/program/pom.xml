@@ -14,10 +14,8 @@
   <description>The entry point, which puts the daemon and all commands into one program</description>
 
   <properties>
-    <!-- Where the program is put together: its jar, lib/, native/ and dist/. -->
+    <!-- Where the program is put together: its jar, lib/ and portable/. -->
     <raftkms.program>${project.basedir}/../target</raftkms.program>
-    <!-- The profile dist packs the native program only together with the profile native. -->
-    <raftkms.native.skip>true</raftkms.native.skip>
     <!-- A growing heap causes full collections, which take so long that the members in a test lose their leader. -->
     <raftkms.test.heap>-Xms1280m -XX:MetaspaceSize=256m</raftkms.test.heap>
     <raftkms.javac.fork>true</raftkms.javac.fork>
@@ -290,43 +288,12 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pnative package: the program compiled ahead of time, target/native/raftkms. deploy/build/native/build says with what. -->
-      <id>native</id>
-      <properties>
-        <raftkms.native.skip>false</raftkms.native.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>native</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../../deploy/build/native/build</executable>
-                  <arguments>
-                    <argument>${raftkms.program}</argument>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- mvn -Pdist package: the portable tarball and its image (docs/containers.md). -Pnative,dist adds the native tarball. -->
+      <!-- mvn -Pdist package: the portable tarball and its image (docs/containers.md). -->
       <id>dist</id>
       <build>
         <plugins>
           <plugin>
-            <!-- Runs the two scripts: the image builder, tar and docker are programs. -->
+            <!-- Runs the two scripts: tar and docker are programs. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
@@ -337,22 +304,6 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${project.basedir}/../../deploy/build/dist/package</executable>
-                  <arguments>
-                    <argument>--portable</argument>
-                    <argument>${raftkms.program}</argument>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>native-tarball</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${raftkms.native.skip}</skip>
                   <executable>${project.basedir}/../../deploy/build/dist/package</executable>
                   <arguments>
                     <argument>${raftkms.program}</argument>

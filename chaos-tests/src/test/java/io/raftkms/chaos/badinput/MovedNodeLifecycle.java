@@ -50,7 +50,7 @@ class MovedNodeLifecycle {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 node.example\n");
         List<String> command = new ArrayList<>(
                 member.program().serving("start", "-c", member.configuration().toString()));
-        // The native program reads only the first variable, and a JVM without a launcher only the second.
+        // Only the launcher reads the first variable. A JVM without a launcher needs the second.
         String option = "=-Djdk.net.hosts.file=" + hosts;
         command.addAll(0, List.of("env", "RAFTKMS_JAVA_OPTS" + option, "JAVA_TOOL_OPTIONS" + option));
 

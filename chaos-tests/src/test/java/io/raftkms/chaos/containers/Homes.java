@@ -68,7 +68,7 @@ final class Homes {
     }
 
     /**
-     * Starts the relay whose home {@link #make} has written. It runs on a JVM, which can take the members' names from a
+     * Starts the relay whose home {@link #make} has written. It takes the members' names from a
      * file: the engine's name server answers only containers.
      */
     ChildProcess startRelay(Path directory) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis keeps the log on the heap, of which the native program has only 128 MB. */
+/** Ratis keeps the log on the heap, of which a member has only 256 MB. */
 @Tag("slow")
 class LogMemoryTest {
     /** Includes the replies that Ratis keeps for a minute, which are few at the rate of real chains. */

@@ -10,9 +10,8 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
  * A point of Ed25519's curve in extended coordinates, over Bouncy Castle's field. The formulas are those of RFC 8032,
- * section 5.1.4: they hold for every pair of points, so nothing branches on a secret. The points of
- * curve25519-elisabeth are too slow in the native program. {@code PointTest} compares every operation with that
- * library.
+ * section 5.1.4: they hold for every pair of points, so nothing branches on a secret.
+ * {@code PointTest} compares every operation with curve25519-elisabeth.
  */
 final class Point {
     private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));

@@ -112,7 +112,7 @@ public record ClusterSettings(
             ValueTypes.bool(),
             true,
             "Warm up the JVM at startup by signing with a temporary key. The JVM then compiles the signing code"
-                    + " before the first real vote. The native build of raftkms has no JVM, and ignores this setting.");
+                    + " before the first real vote.");
     static final Key<List<Entry<Member>>> MEMBERS = Key.required(
             "member", ValueTypes.tables(ClusterMemberTable.TABLE, ClusterMemberTable::read), "The members.");
 

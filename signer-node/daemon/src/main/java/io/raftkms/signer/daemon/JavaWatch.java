@@ -29,15 +29,12 @@ public final class JavaWatch {
     }
 
     /**
-     * Watches the runtime of this process. The native program has none.
+     * Watches the runtime of this process.
      *
      * @param files reads the file. On a hanging disk, a check is skipped instead of queued
      */
     public static JavaWatch start(ScheduledExecutorService scheduler, Executor files) {
         JavaWatch watch = new JavaWatch(Path.of(System.getProperty("java.home", "/")));
-        if (OwnProgram.isNative()) {
-            return watch;
-        }
         AtomicBoolean checking = new AtomicBoolean();
         PeriodicCheck.start(scheduler, INTERVAL, "the check for a Java update", () -> {
             if (checking.compareAndSet(false, true)) {

@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/**
- * The runtime of this program, either a Java virtual machine or a native program, and the command line to start it
- * again.
- */
+/** The Java runtime of this program, and the command line to start it again. */
 public final class OwnProgram {
     /**
      * Index of starttime, in clock ticks since boot, among the fields of {@code /proc/PID/stat} after the command's
@@ -31,23 +28,12 @@ public final class OwnProgram {
      */
     private static final String ARCHIVE = "raftkms.member.archive";
 
-    /** Set by the image builder in programs that it compiles ahead of time. */
-    private static final String COMPILED = "org.graalvm.nativeimage.imagecode";
-
     private static final String JNA_DIRECTORY = "jna.boot.library.path";
 
     private OwnProgram() {}
 
     public static String runtime() {
-        return (isNative() ? "native program, Java " : "Java ") + Runtime.version();
-    }
-
-    /**
-     * Whether the program was compiled ahead of time. Such a program does not get faster with use, so it needs no
-     * warm-up.
-     */
-    public static boolean isNative() {
-        return System.getProperty(COMPILED) != null;
+        return "Java " + Runtime.version();
     }
 
     /** The version of the Java that is installed in this directory now; empty if its file {@code release} names none. */
@@ -99,23 +85,15 @@ public final class OwnProgram {
 
     private static List<String> program(List<String> properties) {
         List<String> command = new ArrayList<>();
-        if (isNative()) {
-            command.add(ProcessHandle.current().info().command().orElseThrow());
-            command.addAll(flags());
-            command.addAll(properties);
-            // The path where the distribution has its native libraries.
-            command.add("-Djava.library.path=" + System.getProperty("java.library.path", ""));
-        } else {
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(flags());
-            command.addAll(properties);
-            String archive = System.getProperty(ARCHIVE, "");
-            if (!archive.isEmpty()) {
-                command.add(archive);
-            }
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(libraryOptions());
+        command.addAll(flags());
+        command.addAll(properties);
+        String archive = System.getProperty(ARCHIVE, "");
+        if (!archive.isEmpty()) {
+            command.add(archive);
         }
-        command.addAll(1, libraryOptions());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
         return command;
     }
 
@@ -130,7 +108,7 @@ public final class OwnProgram {
      * members fit on one machine.
      */
     private static List<String> flags() {
-        String flags = System.getProperty(FLAGS, isNative() ? "-Xmx128m" : "-Xmx256m");
+        String flags = System.getProperty(FLAGS, "-Xmx256m");
         return List.of(flags.strip().split(" +"));
     }
 

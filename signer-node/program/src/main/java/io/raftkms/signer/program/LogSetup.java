@@ -186,8 +186,8 @@ public final class LogSetup {
     }
 
     /**
-     * The initial state of the log. {@link LogSetup} configures it later. So no configuration file is searched for, and the
-     * native program needs no XML parser. Tests have such a file.
+     * The initial state of the log. {@link LogSetup} configures it later. So no configuration file is searched for, and no
+     * XML parser is loaded. Tests have such a file.
      */
     public static final class SilentLog extends ContextAwareBase implements Configurator {
         private static final String OF_TESTS = "/logback-test.xml";

@@ -10,7 +10,6 @@ import io.raftkms.signer.cli.console.TerminalOutput;
 import io.raftkms.signer.cli.sudo.CoreDumps;
 import io.raftkms.signer.cli.sudo.FileServer;
 import io.raftkms.signer.cli.sudo.Sudo;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -52,7 +51,7 @@ public final class ProcessCommandLine {
             // Reads no file, so it has no secret to protect.
             return Program.commandLine(Environment.ofProcess(), arguments);
         }
-        if (arguments.length > 0 && arguments[0].equals("status") && !OwnProgram.isNative()) {
+        if (arguments.length > 0 && arguments[0].equals("status")) {
             // Jackson needs as long to study the report's classes as everything else here. This command logs nothing.
             Thread json = DaemonThreads.start("json", () -> AdminJson.prepareToRead(ClusterReport.class));
             CommandLine status = guarded(arguments);

@@ -7,7 +7,6 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.signer.cli.console.FailureText;
-import io.raftkms.signer.home.OwnProgram;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -54,9 +53,7 @@ public final class ProcessFailStop implements FailStop {
     /** Runs a member or relay. If a {@link Shortage} or a full disk makes its start fail, the exit code allows a restart. */
     static int restartable(Callable<Integer> process) throws Exception {
         try {
-            if (!OwnProgram.isNative()) {
-                OpenJars.requireAll(ProcessFailStop.class.getClassLoader(), System.getProperty("java.class.path"));
-            }
+            OpenJars.requireAll(ProcessFailStop.class.getClassLoader(), System.getProperty("java.class.path"));
             return process.call();
         } catch (Exception | Error failure) {
             Optional<MessageCode> shortage = Shortage.behind(failure)

@@ -98,9 +98,7 @@ public final class StartCommand extends BaseCommand {
     public static int runUntilStopped(Runnable close) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close), "stop"));
         Systemd.ready();
-        if (!OwnProgram.isNative()) {
-            OpenJars.hold(StartCommand.class.getClassLoader());
-        }
+        OpenJars.hold(StartCommand.class.getClassLoader());
         new CountDownLatch(1).await();
         return ExitCode.OK.code();
     }

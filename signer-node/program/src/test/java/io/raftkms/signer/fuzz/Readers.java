@@ -95,7 +95,6 @@ final class Readers {
             entry("signer.devices.cloud.GcpService", "Google's answers, with a limit, handed to Jackson"),
             entry("signer.devices.vault.VaultServer", "answers of the own Vault, with a limit, handed to Jackson"),
             entry("signer.devices.vault.VaultTrust", "a certificate of the configuration, handed to Java"),
-            entry("signer.io.HostTrust", "the CA certificates of the host, handed to Java"),
             entry("signer.io.ExtraAuthorities", "certificates of the operator, with a limit, handed to Java"),
             entry("signer.devices.ledger.LedgerDevice", "/sys, from the kernel"),
             entry("signer.operator.recovery.OldMember", "hands the bytes to RecoveryFile"),

@@ -113,8 +113,8 @@ class ProgramTest {
         assertThat(CommandRun.in(directory, "--version").out()).startsWith("raftkms ");
         String json = CommandRun.in(directory, "version", "--json").out();
         assertThat(new ObjectMapper().readTree(json).get("version").asText()).isNotBlank();
-        assertThat(new ObjectMapper().readTree(json).get("builder").isNull()).isTrue();
-        assertThat(new ObjectMapper().readTree(json).get("linked_libraries")).isEmpty();
+        assertThat(new ObjectMapper().readTree(json).get("java").asText())
+                .isEqualTo(Runtime.version().toString());
     }
 
     @Test

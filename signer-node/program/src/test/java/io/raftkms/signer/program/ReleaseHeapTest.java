@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that are as wide as their limits allow, read by a process that has the heap of the native program. */
+/** Files that are as wide as their limits allow, read by a process that has the heap of a command. */
 @Tag("slow")
 class ReleaseHeapTest {
     private static final int MIB = 1 << 20;
@@ -47,7 +47,7 @@ class ReleaseHeapTest {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
-                // The native program's references have eight bytes.
+                // With ZGC, references have eight bytes.
                 "-XX:-UseCompressedOops",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",

@@ -104,15 +104,6 @@ public record PlanRequest(
         return given ? stating(Set.of(statement)) : this;
     }
 
-    /** @param authorities PEM texts of further CAs */
-    public PlanRequest trusting(List<String> authorities) {
-        Nodes trusted = new Nodes(
-                nodes.rpc(),
-                Stream.concat(nodes.authorities().stream(), authorities.stream())
-                        .toList());
-        return new PlanRequest(chainId, publicKey, wanted, trusted, stage, stated, replies, found);
-    }
-
     public PlanRequest finding(Optional<ShownPosition> position) {
         return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, replies, position.orElse(null));
     }

@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.console;
 
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.home.OwnProgram;
-import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,8 +14,8 @@ public final class VersionCommand implements Callable<Integer> {
     @Mixin
     private ResultOption result;
 
-    /** What {@code version --json} prints. On a JVM, the builder is null and there are no libraries. */
-    record Version(String version, String java, BuildPart builder, List<BuildPart> linkedLibraries) {}
+    /** What {@code version --json} prints. */
+    record Version(String version, String java) {}
 
     /** For {@code --version}. */
     static final class Provider implements IVersionProvider {
@@ -33,16 +31,10 @@ public final class VersionCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
-        // A JVM would search all jars in vain.
-        List<BuildPart> parts = OwnProgram.isNative() ? BuildPart.ofThisProgram() : List.of();
-        Optional<BuildPart> builder = parts.stream().findFirst();
-        List<BuildPart> libraries = parts.stream().skip(1).toList();
-        result.print(new Version(number(), Runtime.version().toString(), builder.orElse(null), libraries), out -> {
-            out.println("raftkms " + number() + " (" + OwnProgram.runtime() + ")");
-            builder.ifPresent(part -> out.println("builder: " + part.describe()));
-            libraries.forEach(part -> out.println("C library: " + part.describe()));
-        });
+    public Integer call() {
+        result.print(
+                new Version(number(), Runtime.version().toString()),
+                out -> out.println("raftkms " + number() + " (" + OwnProgram.runtime() + ")"));
         return ExitCode.OK.code();
     }
 }

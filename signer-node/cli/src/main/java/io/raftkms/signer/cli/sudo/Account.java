@@ -17,8 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A user of this host that the process can become. The C library applies each change to all threads. It is called in the
- * same way as a PKCS#11 module, which needs no further metadata in the native program.
+ * A user of this host that the process can become. The C library applies each change to all threads.
  */
 public final class Account {
     static final int ROOT = 0;

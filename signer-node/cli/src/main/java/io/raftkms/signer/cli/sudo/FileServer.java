@@ -76,22 +76,18 @@ public final class FileServer {
 
     /** Starts the server. Call it after {@link Account#joinGroups}, because the server inherits the owner's groups. */
     static Process start(int owner, List<Grant> grants) throws IOException {
-        List<String> command = new ArrayList<>(
-                OwnProgram.isNative()
-                        ? List.of(ProcessHandle.current().info().command().orElseThrow(), "-Xmx64m")
-                        : List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-Xmx64m",
-                                "-Xlog:disable",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+DisableAttachMechanism",
-                                "-XX:-UsePerfData",
-                                "-XX:+SuppressFatalErrorMessage",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                "io.raftkms.signer.Main"));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx64m",
+                "-Xlog:disable",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+DisableAttachMechanism",
+                "-XX:-UsePerfData",
+                "-XX:+SuppressFatalErrorMessage",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.raftkms.signer.Main"));
         command.addAll(1, OwnProgram.libraryOptions());
         command.addAll(List.of(ARGUMENT, Integer.toString(owner)));
         grants.forEach(grant ->

@@ -3,7 +3,6 @@ package io.raftkms.signer.devices.cloud;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.PrintableText;
-import io.raftkms.signer.io.NoTrustStoreException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -185,9 +184,7 @@ final class AwsFaults {
             return "is unreachable: cannot connect to " + host + "; check the network, firewall and endpoint";
         }
         if (PlainCause.hasCause(failure, SSLException.class)) {
-            return "is unreachable: "
-                    + NoTrustStoreException.reasonOf(failure)
-                            .orElse(host + " has no TLS certificate that this host trusts");
+            return "is unreachable: " + host + " has no TLS certificate that Java on this host trusts";
         }
         return "is unreachable: " + reason(failure);
     }

@@ -9,7 +9,6 @@ import io.raftkms.signer.devices.DeviceEcdsa;
 import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
 import io.raftkms.signer.devices.cloud.CloudKms.SlowCall;
-import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.net.URI;
@@ -130,7 +129,6 @@ public final class AwsKmsDevice implements KeyDevice {
     }
 
     private Caller newCaller() throws KeyUnusableException {
-        ClientTls.trustHostByDefault();
         Region region = AwsRegion.of(settings);
         String host = settings.endpoint().map(URI::getAuthority).orElse("kms." + region.id() + ".amazonaws.com");
         AwsFaults faults = new AwsFaults(settings.key(), type(), region.id(), host);

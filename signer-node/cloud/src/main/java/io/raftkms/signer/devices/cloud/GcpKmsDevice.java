@@ -17,7 +17,6 @@ import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
 import io.raftkms.signer.devices.cloud.CloudKms.SlowCall;
 import io.raftkms.signer.devices.cloud.GcpService.GcpTokens;
-import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -94,7 +93,6 @@ public final class GcpKmsDevice implements KeyDevice {
         Duration patience = tried || limit.compareTo(FIRST) > 0 ? limit : FIRST;
         tried = true;
         if (tokens == null) {
-            ClientTls.trustHostByDefault();
             tokens = new GcpTokens(
                     settings.credentials().isPresent()
                             ? ofFile(settings.credentials().get())

@@ -10,7 +10,6 @@ import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.Json;
-import io.raftkms.signer.io.NoTrustStoreException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 
 /** Calls the REST interface of Google Cloud KMS for one key. Time limits cover the whole answer. */
 final class GcpService {
@@ -205,8 +205,9 @@ final class GcpService {
                 refused = true;
                 // Without the text of the library, which can repeat what was sent and answered.
                 throw new KeyUnusableException("Google Cloud KMS: cannot get an access token for these credentials; "
-                        + NoTrustStoreException.reasonOf(e)
-                                .orElse("check that the service account key still exists and that this"
+                        + (PlainCause.hasCause(e, SSLException.class)
+                                ? "the token server has no TLS certificate that Java on this host trusts"
+                                : "check that the service account key still exists and that this"
                                         + " host's clock is correct"));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -39,10 +39,6 @@ public final class PageRoutes implements RouteGroup {
     private static final String STYLE = "text/css; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    /**
-     * The native program has only the resources that {@code META-INF/native-image/io.raftkms/page} lists. That file is
-     * written by hand, unlike the one beside it.
-     */
     static final List<PageFile> FILES = List.of(
             new PageFile("/", "page/index.html", HTML),
             new PageFile("/page/icon.svg", "page/icon.svg", "image/svg+xml"),

@@ -22,7 +22,6 @@ import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.metrics.GaugeReadings;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.time.Clock;
@@ -61,8 +60,7 @@ final class MemberGauges {
     /** Which program runs, since when, and what time it has. */
     void ofProcess(String version, Clock clock) {
         Instant started = ProcessHandle.current().info().startInstant().orElseGet(clock::instant);
-        String runtime = OwnProgram.isNative() ? "native" : "jvm";
-        metrics.gauge(MetricFamily.BUILD_INFO.series(version, runtime), () -> 1);
+        metrics.gauge(MetricFamily.BUILD_INFO.series(version, "jvm"), () -> 1);
         metrics.gauge(MetricFamily.PROCESS_START.series(), () -> started.toEpochMilli() / MILLIS);
         metrics.gauge(MetricFamily.CLOCK.series(), () -> clock.millis() / MILLIS);
     }

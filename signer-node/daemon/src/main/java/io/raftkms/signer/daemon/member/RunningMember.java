@@ -11,13 +11,11 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.leader.Rehearsal;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -51,8 +49,7 @@ public final class RunningMember implements AutoCloseable {
             SecureRandom random,
             Consumer<LogSettings> logLevel)
             throws MemberFaultException, KeyFaultException {
-        boolean warmUp = configuration.warmUp() && !OwnProgram.isNative();
-        return start(configuration, version, failStop, clock, random, logLevel, warmUp);
+        return start(configuration, version, failStop, clock, random, logLevel, configuration.warmUp());
     }
 
     static RunningMember start(
@@ -86,7 +83,7 @@ public final class RunningMember implements AutoCloseable {
         cluster.peers().serve(new Welcomes(cluster.member(), startup.configuration()));
         HealthParts health = HealthParts.watch(startup, keys, cluster);
         SigningParts signing = SigningParts.start(startup, keys, cluster);
-        followPauses(startup, cluster, health, signing);
+        measureFsyncs(startup, cluster, health, signing);
         LinkParts links = LinkParts.prepare(startup, keys, cluster, health, signing);
         PlacementParts placement = PlacementParts.start(keys, cluster, health, signing, links.links());
         ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing, links);
@@ -117,20 +114,11 @@ public final class RunningMember implements AutoCloseable {
         started = true;
     }
 
-    /** Measures each fsync. Garbage is collected in the pause after a precommit, which a follower sees only as an fsync. */
-    private static void followPauses(Startup startup, ClusterParts cluster, HealthParts health, SigningParts signing) {
-        Optional<QuietCollections> collections = QuietCollections.Eden.ofThisProcess()
-                .map(eden ->
-                        new QuietCollections(eden, () -> signing.signatures().waiting() == 0, cluster.ticks()));
-        Runnable pauseBegins = () -> collections.ifPresent(QuietCollections::pauseBegins);
-        signing.origins().onPrecommitAnswered(pauseBegins);
+    private static void measureFsyncs(Startup startup, ClusterParts cluster, HealthParts health, SigningParts signing) {
         cluster.member().onFsync(nanos -> {
             startup.metrics().took(SigningPhase.FSYNC, nanos);
             health.disk().fsyncTook(nanos);
             signing.times().journal().took("", MissReason.SLOW_DISK, nanos);
-            if (!cluster.member().leadership().ready()) {
-                pauseBegins.run();
-            }
         });
     }
 

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.metrics;
 
-import io.raftkms.signer.home.OwnProgram;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -10,11 +9,11 @@ import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 import org.jspecify.annotations.NullMarked;
 
-/** Records each pause of the JVM's garbage collector in a metric, until it is closed. The native program reports none. */
+/** Records each pause of the JVM's garbage collector in a metric, until it is closed. */
 @NullMarked
 public final class CollectorPauses implements AutoCloseable {
     private final NotificationListener listener;
-    private List<NotificationEmitter> collectors = OwnProgram.isNative() ? List.of() : pausingCollectors();
+    private List<NotificationEmitter> collectors = pausingCollectors();
 
     public CollectorPauses(MetricRegistry registry) {
         listener = (notification, handback) -> {

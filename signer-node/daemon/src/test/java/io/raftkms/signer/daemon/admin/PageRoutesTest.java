@@ -2,8 +2,6 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -17,9 +15,7 @@ import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +24,6 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,28 +114,6 @@ class PageRoutesTest {
 
     private static String path(MatchResult reference) {
         return reference.group(1) == null ? "/page/" + reference.group(2) : "/" + reference.group(1);
-    }
-
-    @Test
-    void theNativeProgramHasEveryFile() throws Exception {
-        JsonNode metadata;
-        try (InputStream file = PageRoutes.class.getResourceAsStream(
-                "/META-INF/native-image/io.raftkms/page/reachability-metadata.json")) {
-            metadata = new ObjectMapper().readTree(file);
-        }
-        List<String> globs = StreamSupport.stream(metadata.get("resources").spliterator(), false)
-                .map(resource -> resource.get("glob").asText())
-                .toList();
-
-        assertThat(files()).allSatisfy(file -> {
-            String resource = file.resource().startsWith("/")
-                    ? file.resource().substring(1)
-                    : PageRoutes.class.getPackageName().replace('.', '/') + "/" + file.resource();
-            assertThat(globs)
-                    .anyMatch(glob -> FileSystems.getDefault()
-                            .getPathMatcher("glob:" + glob)
-                            .matches(Path.of(resource)));
-        });
     }
 
     @Test

@@ -84,7 +84,7 @@ final class MetricsPage {
                 | `address` | Address of a consensus key, in hexadecimal |
                 | `kind` | `proposal`, `prevote`, `precommit`, `public_key`, `ping`, `raw` |
                 | `version` | Version of raftkms |
-                | `runtime` | `native`, `jvm` |
+                | `runtime` | `jvm` |
                 | `code` | [Reason code](messages.md#reason-codes) |
                 | `result` of a guess | `right`, `late`, `wrong` |
                 | `result` of a commit | `in_time`, `late` (signed, but not in the commit), `missing` (not signed), `foreign` (from another signer), `unknown` |

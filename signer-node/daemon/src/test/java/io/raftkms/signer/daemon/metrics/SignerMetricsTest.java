@@ -188,12 +188,12 @@ class SignerMetricsTest {
 
     @Test
     void buildInfoKeepsItsName() {
-        metrics.gauge(MetricFamily.BUILD_INFO.series("1.2.3", "native"), () -> 1);
+        metrics.gauge(MetricFamily.BUILD_INFO.series("1.2.3", "jvm"), () -> 1);
 
         assertThat(lines())
                 .containsSequence(
                         "# TYPE raftkms_build_info gauge",
-                        "raftkms_build_info{runtime=\"native\",version=\"1.2.3\"} 1");
+                        "raftkms_build_info{runtime=\"jvm\",version=\"1.2.3\"} 1");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.rpc;
 
-import io.raftkms.signer.io.NoTrustStoreException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.ProtocolException;
@@ -9,6 +8,7 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.InvalidAlgorithmParameterException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ final class RpcFailure {
     static String reason(Throwable failure, Duration limit) {
         List<Throwable> causes = causes(failure);
         for (Throwable cause : causes) {
-            if (cause instanceof UnusableAnswerException || cause instanceof NoTrustStoreException) {
+            if (cause instanceof UnusableAnswerException) {
                 return cause.getMessage();
             }
         }
@@ -42,6 +42,9 @@ final class RpcFailure {
         }
         if (has(causes, ConnectException.class) || has(causes, NoRouteToHostException.class)) {
             return "the connection was refused, or the host is unreachable";
+        }
+        if (has(causes, InvalidAlgorithmParameterException.class)) {
+            return "Java's trust store is empty or unreadable; repair it, or use rpc_ca or --rpc-ca";
         }
         if (has(causes, CertificateException.class)) {
             return "the TLS certificate has expired, is for a different host, or is not from a trusted CA; to"
