@@ -136,26 +136,10 @@ address=raftkms-2.raftkms.raftkms.svc
 lose_volume raftkms-2
 check "a replacement as in the manual: the pod gets an empty volume" waits raftkms-2
 check "member d is invited into the pod of c" invite raftkms-2 "d=$address,listen=0.0.0.0"
+check "and is alive while it waits for its admission" eventually is_alive raftkms-2
 check "and replaces c at the same address" member raftkms-0 cluster replace c "d=$address" "$(cat receivers)"
 check "the new member is ready" becomes_ready raftkms-2
 check "and the old one is gone" eventually prints '^a b d$' members
-
-mkdir like
-inside raftkms-0 member tar -c --ignore-failed-read raftkms.toml data/members.json 2>/dev/null | tar -x -C like
-"$program" cluster replace d "e=$address:26672,listen=0.0.0.0" --ca mycluster/ca --out e -c like/raftkms.toml >replace.log
-new=$(grep -o "e#[0-9a-f]*=[^' ]*" replace.log | sed -n 1p)
-tar -C e -cf raftkms-2.tar .
-store_homes --from-file raftkms-2.tar
-lose_volume raftkms-2
-waits raftkms-2 >/dev/null
-check "member e starts from the Secret in the pod of d" first_start raftkms-2
-check "and is alive while it waits for its admission" is_alive raftkms-2
-check "cluster add" member raftkms-0 cluster add "$new"
-check "chain push" eventually prints "e has stored" member raftkms-0 chain push --yes \
-  --to "$(openssl x509 -in e/tls/member.pem -noout -fingerprint -sha256 | cut -d = -f 2)"
-check "cluster replace" eventually member raftkms-0 cluster replace d "$new"
-check "the new member is ready" becomes_ready raftkms-2
-check "and the old one is gone" eventually prints '^a b e$' members
 
 check "no vote was lost" lost_no_vote
 

@@ -91,7 +91,7 @@ final class Invitations {
      *
      * @param old the member that will leave; null if there is none
      */
-    private static Member join(Operator operator, Place place, Member old) throws Exception {
+    static Member join(Operator operator, Place place, Member old) throws Exception {
         Site site = operator.site();
         Path invitation = invitation(site, place);
         Path home = site.newPath("home");

@@ -1,9 +1,10 @@
 package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.history.Operation.Result;
-import java.nio.file.Path;
+import java.nio.file.Files;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Maintains, upgrades, adds, replaces and removes members. */
@@ -81,14 +82,11 @@ final class MemberWork {
         Site site = operator.site();
         Member sender = operator.anyMember();
         Place place = site.newPlaces(1).get(0);
-        Path home = site.newPath("home");
-        String argument = operator.shell()
-                .run(sender, "cluster add " + place.argument() + " --ca " + site.ca + " --out " + home)
-                .required()
-                .first(place.name() + "#[0-9a-f]+=[0-9.:,]+");
-        Member member = site.install(place, home);
-        operator.fileChains().supply(member);
-        site.startNewcomer(member);
+        Member member = Invitations.join(operator, place, null);
+        String nonce = Printed.find(
+                "name = \"" + place.name() + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
+        String argument = place.name() + "#" + nonce + "=127.0.0.1:"
+                + place.ports().raft() + "," + place.ports().peer();
         operator.changeOn(sender, "cluster add " + argument).required();
         site.welcome(member);
         // The command asks to be repeated for a member that did not answer.

@@ -1,7 +1,6 @@
 package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ChildProcess;
-import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -208,15 +207,17 @@ final class NodeLinks implements AutoCloseable {
     }
 
     private void renewCertified(Operator operator) throws IOException, InterruptedException {
-        Workplace.copy(
-                issueCertificate(operator).resolve("tls"), homes.get(CERTIFIED).resolve("tls"));
+        renewThroughPipe(operator);
         restart(CERTIFIED);
     }
 
     private Path issueCertificate(Operator operator) throws IOException, InterruptedException {
         Path renewed = site.newPath("renewed");
-        shell.run("cluster relay renew " + CERTIFIED + " --ca " + site.ca + " --out " + renewed
-                        + ofFileChains(operator, validator -> " --chain-id " + validator.id()))
+        shell.run("cluster relay add " + CERTIFIED + " --ca " + site.ca + " --out " + renewed + " --member 127.0.0.1"
+                        + ofFileChains(
+                                operator,
+                                validator -> " --chain-id " + validator.id() + " --validator tcp://127.0.0.1:"
+                                        + validator.chain.signerPorts().get(0)))
                 .required();
         return renewed;
     }

@@ -4,6 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
+import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,8 @@ class ComingAndGoingLifecycle {
     @Order(3)
     void aListenerComesStartsAgainBeforeItIsTakenInAndEndsWhenItIsRemoved() throws Exception {
         enrolled();
-        Newcomer newcomer = Newcomer.make(VALIDATOR, cluster, "audit", "add", "--listener");
+        Newcomer newcomer = Newcomer.invite(
+                VALIDATOR, cluster, MemberPorts.take(), VALIDATOR.directory().resolve("audit"), "", "--listener");
         Member listener = newcomer.member();
         listener.start();
         listener.awaitSaid("waiting to be added to the cluster", LIMIT);

@@ -25,7 +25,7 @@ class MissedReplacementLifecycle {
         Member old = cluster.member("c");
         cluster.transferTo(stays);
         away.stop();
-        Newcomer newcomer = Newcomer.make(validator, cluster, "d", "replace", old.name());
+        Newcomer newcomer = Newcomer.make(validator, cluster, "d");
         newcomer.member().start();
         newcomer.awaitAnswers();
         cluster.replace(old, newcomer.argument());

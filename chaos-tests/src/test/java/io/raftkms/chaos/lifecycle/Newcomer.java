@@ -7,9 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.Program;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
 /**
@@ -18,28 +22,85 @@ import org.awaitility.Awaitility;
  * @param argument the member, as the leader's command takes it
  */
 record Newcomer(Member member, String argument) {
-    /**
-     * Makes the member's home with a command on member a.
-     *
-     * @param change the words after {@code cluster} in the first step: add, or replace and the name of the old member
-     */
-    static Newcomer make(TestValidator validator, ProcessCluster cluster, String name, String... change)
+    /** Invites a member, and gives it the chain of member a. */
+    static Newcomer make(TestValidator validator, ProcessCluster cluster, String name) throws Exception {
+        return make(validator, cluster, MemberPorts.take(), validator.directory().resolve(name));
+    }
+
+    /** @param home its last part is the member's name */
+    static Newcomer make(TestValidator validator, ProcessCluster cluster, MemberPorts ports, Path home)
             throws Exception {
-        MemberPorts ports = MemberPorts.take();
-        Path home = validator.directory().resolve(name);
-        List<String> words = new ArrayList<>(List.of("cluster"));
-        words.addAll(List.of(change));
-        words.addAll(List.of(ports.argument(name), "--out", home.toString(), "--json"));
+        Newcomer newcomer = invite(validator, cluster, ports, home, "");
+        newcomer.copyChain(validator, cluster.member("a"));
+        return newcomer;
+    }
+
+    /**
+     * Invites a member, and gives it no chain.
+     *
+     * @param suffix for the member's address
+     * @param options of {@code cluster invite}
+     */
+    static Newcomer invite(
+            TestValidator validator,
+            ProcessCluster cluster,
+            MemberPorts ports,
+            Path home,
+            String suffix,
+            String... options)
+            throws Exception {
+        String name = home.getFileName().toString();
+        List<String> words = new ArrayList<>(List.of("cluster", "invite", ports.argument(name) + suffix));
         words.addAll(List.of("--ca", cluster.homes().resolve("ca").toString()));
-        JsonNode made = new ObjectMapper().readTree(cluster.member("a").command(words.toArray(String[]::new)));
-        for (JsonNode missing : made.path("missing_keys")) {
-            String key = home.resolve(missing.asText()).toString();
-            validator
-                    .program()
-                    .mustRun(LIMIT, "softsign", "import", validator.key().file().toString(), key);
+        words.addAll(List.of(options));
+        Path invitation = Files.writeString(
+                home.resolveSibling(name + ".invitation"),
+                validator.program().mustRun(LIMIT, words.toArray(String[]::new)));
+        validator.program().mustRun(LIMIT, "join", invitation.toString(), "--home", home.toString());
+        Member member = cluster.join(name, home, ports.http());
+        MemberPorts.withoutWarmUp(member.configuration());
+        String nonce = first("name = \"" + name + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
+        return new Newcomer(member, name + "#" + nonce + "=127.0.0.1:" + ports.raft() + "," + ports.peer());
+    }
+
+    /** An invitation does not carry a chain of raftkms.toml, so the operator copies its tables and makes its files. */
+    private void copyChain(TestValidator validator, Member from) throws Exception {
+        String other = Files.readString(from.configuration());
+        String tables = other.substring(other.indexOf("[[chain]]"));
+        Files.writeString(member.configuration(), "\n" + tables, StandardOpenOption.APPEND);
+        Program program = validator.program();
+        program.mustRun(
+                LIMIT,
+                "softsign",
+                "keygen",
+                member.home().resolve("secrets/kms-identity.key").toString());
+        String key = first("(?m)^path = \"(.*)\"", tables);
+        String file = member.home().resolve(key).toString();
+        if (!key.endsWith(".share")) {
+            program.mustRun(LIMIT, "softsign", "import", validator.key().file().toString(), file);
+            return;
         }
-        return new Newcomer(
-                cluster.join(name, home, ports.http()), made.path("member").asText());
+        JsonNode share = new ObjectMapper()
+                .readTree(program.mustRun(
+                        LIMIT, "softsign", "show", from.home().resolve(key).toString(), "--json"));
+        program.mustRun(
+                LIMIT,
+                "softsign",
+                "empty-share",
+                "--threshold",
+                share.required("threshold").asText(),
+                "--public-key",
+                share.required("public_key_hex").asText(),
+                file);
+    }
+
+    private static String first(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 
     /** Waits until the member answers a status request: it runs, but is not in the group yet. */

@@ -89,7 +89,7 @@ class PlannedWorkLifecycle {
         leaderAloneDials(false);
         try (Load load = load(false)) {
             Member old = cluster.member("c");
-            Newcomer fresh = Newcomer.make(VALIDATOR, cluster, "d", "replace", "c");
+            Newcomer fresh = Newcomer.make(VALIDATOR, cluster, "d");
             fresh.member().start();
             fresh.awaitAnswers();
 

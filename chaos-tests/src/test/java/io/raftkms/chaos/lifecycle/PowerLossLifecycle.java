@@ -197,7 +197,7 @@ class PowerLossLifecycle {
     void aHostThatLosesPowerWhileItsMemberJoinsGoesOnJoining() throws Exception {
         ProcessCluster cluster = faulty.cluster();
         Member old = cluster.member("c");
-        Newcomer fresh = Newcomer.make(VALIDATOR, cluster, "d", "replace", "c");
+        Newcomer fresh = Newcomer.make(VALIDATOR, cluster, "d");
         PreloadedMachine machine = faulty.take(fresh.member());
         fresh.member().start();
         fresh.awaitAnswers();

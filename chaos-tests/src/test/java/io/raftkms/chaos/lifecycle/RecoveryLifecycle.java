@@ -140,14 +140,10 @@ class RecoveryLifecycle {
         old.process().kill9();
         Workplace.remove(old.configuration().getParent());
         cluster.awaitLeader();
-        String printed = shell.run(
-                work,
-                "raftkms cluster add d=" + ports.get(0).address()
-                        + " --ca mycluster/ca --out d -c mycluster/a/raftkms.toml\n");
-        shell.run(work, told(printed, "(raftkms softsign import .*)"));
-        cluster.join("d", work.resolve("d"), ports.get(0).http()).start();
+        Newcomer newcomer = Newcomer.make(validator, cluster, ports.get(0), work.resolve("d"));
+        newcomer.member().start();
         for (String change : List.of("add", "replace " + old.name())) {
-            String command = "raftkms cluster " + change + " " + told(printed, "('d#[^']*')") + " -c " + HOME
+            String command = "raftkms cluster " + change + " '" + newcomer.argument() + "' -c " + HOME
                     + "/raftkms.toml\n";
             Awaitility.await(command)
                     .atMost(LIMIT)
@@ -155,12 +151,6 @@ class RecoveryLifecycle {
         }
         cluster.forget(old);
         cluster.awaitReady(LIMIT);
-    }
-
-    private static String told(String printed, String pattern) {
-        Matcher line = Pattern.compile(pattern).matcher(printed);
-        assertThat(line.find()).as("%s in %s", pattern, printed).isTrue();
-        return line.group(1);
     }
 
     /** Continues after {@code cluster recover --margin} has created the homes of d, e and f. */

@@ -83,7 +83,7 @@ class ThresholdLifecycle {
             Member lost = cluster.member("c");
             cluster.kill("c");
             cluster.forget(lost);
-            Newcomer newcomer = Newcomer.make(validator, cluster, "d", "replace", "c");
+            Newcomer newcomer = Newcomer.make(validator, cluster, "d");
             newcomer.member().start();
             newcomer.awaitAnswers();
 
@@ -115,7 +115,7 @@ class ThresholdLifecycle {
         ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
             String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
-            assertThat(add(cluster, Newcomer.make(validator, cluster, "d", "add")))
+            assertThat(add(cluster, Newcomer.make(validator, cluster, "d")))
                     .containsSubsequence("cluster shares reshare", "--threshold 3 --holders a,b,c,d");
             runOn(cluster, reshare, "a", "b");
             awaitStatus(cluster.member("a"), "any 3 shares sign, 4 answer and fit: 1 may fail");
@@ -124,7 +124,7 @@ class ThresholdLifecycle {
                     .contains("RK-1224");
 
             Member old = cluster.member("c");
-            Newcomer successor = Newcomer.make(validator, cluster, "e", "replace", "c");
+            Newcomer successor = Newcomer.make(validator, cluster, "e");
             assertThat(add(cluster, successor))
                     .containsSubsequence("cluster shares reshare", "--threshold 4 --holders a,b,c,d,e");
             runOn(cluster, "cluster shares repair e", "a", "b", "d");

@@ -89,7 +89,7 @@ class UpgradeLifecycle {
     void memberOfAnOlderBuildIsNotTakenInAfterwards() throws Exception {
         allAreNewer();
         finalizeUpgrade(6);
-        Newcomer newcomer = Newcomer.make(VALIDATOR, cluster, "d", "add");
+        Newcomer newcomer = Newcomer.make(VALIDATOR, cluster, "d");
         Member joiner = newcomer.member();
         joiner.become(older);
         joiner.start();

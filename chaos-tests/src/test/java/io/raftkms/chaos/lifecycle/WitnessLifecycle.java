@@ -3,7 +3,6 @@ package io.raftkms.chaos.lifecycle;
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
@@ -139,24 +138,8 @@ class WitnessLifecycle {
     @Order(4)
     void newWitnessReplacesTheOldOneAndIsAWitnessAfterARestart() throws Exception {
         Member old = cluster.member("w");
-        MemberPorts ports = MemberPorts.take();
-        Path home = VALIDATOR.directory().resolve("x");
-        String ca = cluster.homes().resolve("ca").toString();
-        String made = cluster.member("a")
-                .command(
-                        "cluster",
-                        "replace",
-                        "w",
-                        ports.argument("x") + ",witness",
-                        "--ca",
-                        ca,
-                        "--out",
-                        home.toString(),
-                        "--json");
-        assertThat(new ObjectMapper().readTree(made).path("missing_keys")).isEmpty();
-        Newcomer newcomer = new Newcomer(
-                cluster.join("x", home, ports.http()),
-                new ObjectMapper().readTree(made).path("member").asText());
+        Newcomer newcomer = Newcomer.invite(
+                VALIDATOR, cluster, MemberPorts.take(), VALIDATOR.directory().resolve("x"), ",witness");
         newcomer.member().start();
         newcomer.awaitAnswers();
 

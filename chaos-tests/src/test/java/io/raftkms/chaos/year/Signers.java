@@ -10,7 +10,6 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.run.Relays;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -184,11 +183,14 @@ final class Signers implements AutoCloseable {
             member.command("reload");
         }
         if (Relays.WANTED) {
-            Path renewed = directory.resolve("renewed");
             String ca = cluster.homes().resolve("ca").toString();
-            mustRun("cluster", "relay", "renew", RELAY, "--ca", ca, "--chain-id", newId, "--out", renewed.toString());
-            Workplace.copy(renewed.resolve("tls"), relayConfiguration().resolveSibling("tls"));
+            String file = relayConfiguration().toString();
+            String issued = directory.resolve("relay-" + newId + ".pem").toString();
+            Path request = Files.writeString(
+                    directory.resolve("relay.csr"), mustRun("cluster", "cert", "request", "--print", "-c", file));
+            mustRun("cluster", "cert", "renew", "--ca", ca, "--relay", RELAY, "--chain-id", newId, "--request", request.toString(), "--out", issued);
             replace(relayConfiguration(), quoted(oldId), quoted(newId));
+            mustRun("cluster", "cert", "install", issued, "-c", file);
             restartRelay();
         }
     }
@@ -217,8 +219,8 @@ final class Signers implements AutoCloseable {
         }
     }
 
-    private void mustRun(String... words) throws IOException, InterruptedException {
-        program.mustRun(Waiting.LIMIT, words);
+    private String mustRun(String... words) throws IOException, InterruptedException {
+        return program.mustRun(Waiting.LIMIT, words);
     }
 
     private Path relayConfiguration() {

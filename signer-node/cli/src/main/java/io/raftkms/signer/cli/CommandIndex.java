@@ -3,14 +3,35 @@ package io.raftkms.signer.cli;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Groups long lists of commands by task, with one line for each command, for {@code --help} and the reference. */
 public final class CommandIndex {
-    /** The last group. Its commands keep working, but a new set-up does not need them. */
-    static final String OLDER = "Older ways";
+    private static final String PROGRAM = "raftkms";
+
+    /** The commands of ordinary work, which the program's help shows first. */
+    static final List<String> COMMON = List.of(
+            "status",
+            "doctor",
+            "cluster init",
+            "cluster invite",
+            "join",
+            "cluster relay invite",
+            "cluster relay admit",
+            "chain add",
+            "chain take-over",
+            "chain list",
+            "chain show",
+            "chain missed",
+            "chain set",
+            "chain remove",
+            "pause",
+            "resume",
+            "cluster drain",
+            "cluster undrain",
+            "cluster replace",
+            "cluster finalize-upgrade");
 
     public record Task(String title, List<Entry> entries) {}
 
@@ -20,8 +41,12 @@ public final class CommandIndex {
 
     /** Returns the subcommands by task, or an empty list if the command keeps picocli's plain list. */
     public static List<Task> tasks(CommandLine command) {
-        return switch (command.getCommandSpec().qualifiedName()) {
-            case "raftkms" -> rootTasks();
+        return tasks(command.getCommandSpec().qualifiedName());
+    }
+
+    private static List<Task> tasks(String group) {
+        return switch (group) {
+            case PROGRAM -> rootTasks();
             case "raftkms cluster" -> clusterTasks();
             case "raftkms cluster relay" -> relayTasks();
             case "raftkms chain" -> chainTasks();
@@ -38,11 +63,34 @@ public final class CommandIndex {
         }
         Map<String, IHelpSectionRenderer> sections = command.getHelpSectionMap();
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> render(tasks, help));
+        String name = command.getCommandSpec().qualifiedName();
+        sections.put(
+                UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                help -> (name.equals(PROGRAM) ? render(List.of(common())) : "")
+                        + render(tasks)
+                        + String.format("%nRun `%s COMMAND --help` for details about a command.%n", name));
         command.getSubcommands().values().forEach(CommandIndex::addTo);
     }
 
-    private static String render(List<Task> tasks, Help help) {
+    private static Task common() {
+        return new Task(
+                "Common commands",
+                COMMON.stream()
+                        .map(words -> new Entry(words, summary(PROGRAM + " " + words)))
+                        .toList());
+    }
+
+    private static String summary(String command) {
+        int space = command.lastIndexOf(' ');
+        return tasks(command.substring(0, space)).stream()
+                .flatMap(task -> task.entries().stream())
+                .filter(entry -> entry.name().equals(command.substring(space + 1)))
+                .findFirst()
+                .orElseThrow()
+                .summary();
+    }
+
+    private static String render(List<Task> tasks) {
         int width = tasks.stream()
                 .flatMap(task -> task.entries().stream())
                 .mapToInt(entry -> entry.name().length())
@@ -56,8 +104,7 @@ public final class CommandIndex {
                 text.append(String.format("  %s%s  %s%n", entry.name(), padding, entry.summary()));
             }
         }
-        String name = help.commandSpec().qualifiedName();
-        return text + String.format("%nRun `%s COMMAND --help` for details about a command.%n", name);
+        return text.toString();
     }
 
     private static List<Task> rootTasks() {
@@ -123,10 +170,10 @@ public final class CommandIndex {
                         new Entry("remove", "Remove a member permanently")),
                 task(
                         "Manage relays, certificates and key shares",
-                        new Entry("relay", "Admit, renew and revoke relays"),
+                        new Entry("relay", "Admit, retire and revoke relays"),
                         new Entry("cert", "Show and renew the members' certificates"),
                         new Entry("shares", "Refresh and repair key shares, or change the threshold")),
-                task(OLDER, new Entry("grow", "Expand a single member to a cluster")));
+                task("Expand", new Entry("grow", "Expand a single member to a cluster")));
     }
 
     private static List<Task> relayTasks() {
@@ -137,11 +184,8 @@ public final class CommandIndex {
                         new Entry("admit", "Allow a relay to connect"),
                         new Entry("standby", "Add a relay to all chains of another relay"),
                         new Entry("retire", "Remove a relay from all chains"),
-                        new Entry("revoke", "Refuse a relay permanently")),
-                task(
-                        OLDER,
-                        new Entry("add", "Create a relay's home with a CA certificate; prefer `invite`"),
-                        new Entry("renew", "Renew the CA certificate of such a relay")));
+                        new Entry("revoke", "Refuse a relay permanently"),
+                        new Entry("add", "Create a relay for chains in raftkms.toml")));
     }
 
     private static List<Task> chainTasks() {
@@ -165,14 +209,15 @@ public final class CommandIndex {
                 task(
                         "Keep settings in a file",
                         new Entry("export", "Print all chain definitions as TOML"),
-                        new Entry("apply", "Apply chain definitions from a TOML file")),
-                task(OLDER, new Entry("adopt", "Move chain settings from raftkms.toml into the cluster")));
+                        new Entry("apply", "Apply chain definitions from a TOML file"),
+                        new Entry("adopt", "Move chain settings from raftkms.toml into the cluster")));
     }
 
     private static List<Task> stateTasks() {
         return List.of(
                 task(
                         "Move a key in or out",
+                        new Entry("import", "Enroll a key from a state file"),
                         new Entry("recover", "Enroll the keys of a lost cluster"),
                         new Entry("export", "Export the signing state, as a bundle or for another signer")),
                 task(
@@ -186,8 +231,7 @@ public final class CommandIndex {
                         "Inspect",
                         new Entry("show", "Show the enrolled keys and their marks"),
                         new Entry("inspect", "Show the contents of a data directory"),
-                        new Entry("verify", "Verify an exported bundle")),
-                task(OLDER, new Entry("import", "Enroll a key from a state file; prefer `chain take-over`")));
+                        new Entry("verify", "Verify an exported bundle")));
     }
 
     private static Task task(String title, Entry... entries) {

@@ -16,8 +16,7 @@ public final class CommandsPage {
                 This page lists every `raftkms` command. Add `--help` to a command to see its options and exit codes, or
                 read its man page. For error codes, see [messages](messages.md).
 
-                On a member's or relay's host, run commands with `sudo`. Commands marked *older* keep working, but a new
-                set-up does not need them.
+                On a member's or relay's host, run commands with `sudo`.
                 """);
         for (CommandIndex.Task task : CommandIndex.tasks(root)) {
             page.append("\n## ").append(task.title()).append("\n\n| Command | Purpose |\n|---|---|\n");
@@ -27,9 +26,8 @@ public final class CommandsPage {
     }
 
     private static String rows(CommandLine group, CommandIndex.Task task) {
-        String note = task.title().equals(CommandIndex.OLDER) ? " (*older*)" : "";
         return task.entries().stream()
-                .map(entry -> rows(group.getSubcommands().get(entry.name()), entry.summary() + note))
+                .map(entry -> rows(group.getSubcommands().get(entry.name()), entry.summary()))
                 .collect(Collectors.joining());
     }
 

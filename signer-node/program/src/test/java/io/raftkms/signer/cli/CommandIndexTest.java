@@ -26,8 +26,9 @@ class CommandIndexTest {
 
         String help = CommandRun.line(directory, (group + " --help").strip()).out();
 
+        String first = CommandIndex.tasks(command).get(0).title() + ":";
         List<String> rows = help.lines()
-                .dropWhile(line -> !line.isEmpty())
+                .dropWhile(line -> !line.equals(first))
                 .filter(line -> line.startsWith(" "))
                 .toList();
         assertThat(rows)
@@ -36,9 +37,24 @@ class CommandIndexTest {
                 .map(row -> row.strip().split(" ", 2)[0])
                 .containsExactlyInAnyOrderElementsOf(command.getSubcommands().keySet());
         assertThat(CommandIndex.tasks(command)).allMatch(task -> help.contains("\n" + task.title() + ":\n"));
-        assertThat(CommandIndex.tasks(command))
-                .map(CommandIndex.Task::title)
-                .endsWith(command.getParent() == null ? "Test" : CommandIndex.OLDER);
+        assertThat(help).doesNotContainIgnoringCase("older");
+    }
+
+    @Test
+    void helpBeginsWithTheCommandsOfOrdinaryWork(@TempDir Path directory) {
+        List<String> rows = CommandRun.in(directory, "--help")
+                .out()
+                .lines()
+                .dropWhile(line -> !line.isEmpty())
+                .skip(2)
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
+
+        assertThat(rows)
+                .hasSize(20)
+                .allMatch(row -> row.length() <= 80)
+                .map(row -> row.strip().split(" {2}", 2)[0])
+                .containsExactlyElementsOf(CommandIndex.COMMON);
     }
 
     @Test

@@ -89,7 +89,7 @@ final class Readers {
             entry("signer.operator.homes.KnownAddresses", "the operator's own lists, matched line by line"),
             entry("signer.operator.homes.ClusterHomes", "text of a configuration that was read before"),
             entry(
-                    "signer.operator.homes.JoiningHome",
+                    "signer.operator.homes.RevokedList",
                     "text of a configuration that was read before; bounded lines that RevokedCertificates reads"),
             entry("signer.devices.DeviceNotes", "the member's own notes, with a limit, compared as text"),
             entry("signer.devices.cloud.GcpService", "Google's answers, with a limit, handed to Jackson"),

@@ -24,10 +24,10 @@ class DefaultConfigurationTest {
 
     @Test
     void onlyThePackagedFileIsLeftOut() {
-        String advice = addition(Map.of(), "");
+        String advice = creation(Map.of());
 
-        assertThat(advice).containsPattern("(?m)raftkms cluster add 'd#\\S+'$");
-        assertThat(advice).contains("raftkms start -c " + directory.resolve("d/raftkms.toml"));
+        assertThat(advice).containsPattern("(?m)raftkms chain take-over c-1$");
+        assertThat(advice).contains("raftkms start -c " + directory.resolve("m/b/raftkms.toml"));
     }
 
     @ParameterizedTest
@@ -35,17 +35,19 @@ class DefaultConfigurationTest {
     void anotherFileInTheCurrentDirectoryKeepsTheOption(String name) throws IOException {
         Files.createFile(directory.resolve(name));
 
-        assertThat(addition(Map.of(), "")).contains("' -c " + packaged());
+        assertThat(creation(Map.of())).contains("take-over c-1 -c " + packaged());
     }
 
     @Test
     void aVariableThatNamesAnotherFileKeepsTheOption() {
-        assertThat(addition(Map.of("TMKMS_CONFIG_FILE", "/etc/tmkms.toml"), "")).contains("' -c " + packaged());
+        assertThat(creation(Map.of("TMKMS_CONFIG_FILE", "/etc/tmkms.toml"))).contains("take-over c-1 -c " + packaged());
     }
 
     @Test
     void jsonKeepsTheOption() {
-        assertThat(addition(Map.of(), " --json")).contains("' -c HOME/raftkms.toml");
+        creation(Map.of());
+
+        assertThat(run(Map.of(), "status --json").out()).contains("raftkms start -c " + packaged());
     }
 
     @Test
@@ -59,9 +61,11 @@ class DefaultConfigurationTest {
         return directory.resolve("m/a/raftkms.toml");
     }
 
-    private String addition(Map<String, String> variables, String options) {
-        run(Map.of(), "cluster init --member a=127.0.0.1 --out m");
-        CommandRun run = run(variables, "cluster add d=127.0.0.1:300 --ca m/ca --out d -c " + packaged() + options);
+    private String creation(Map<String, String> variables) {
+        CommandRun run = run(
+                variables,
+                "cluster init --member a=127.0.0.1 --member b=127.0.0.1:300 --member c=127.0.0.1:400 --out m"
+                        + " --chain-id c-1 --validator tcp://127.0.0.1:26658");
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out();
     }

@@ -147,7 +147,7 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                 ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
                 : Advice.of(
                                 "start the node's relay, or add the chain to the relay.toml of relay " + relays
-                                        + " and to its certificate (" + Remedy.named("cluster relay renew")
+                                        + " and to its certificate (" + Remedy.named("cluster cert renew")
                                         + "). If you use no relay, ",
                                 direct)
                         .after(Remedy.startRelay(null));

@@ -6,7 +6,6 @@ import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.options.RpcCaOption;
-import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.operator.chain.ChainText;
 import io.raftkms.signer.operator.chain.GivenRelays;
 import io.raftkms.signer.operator.chain.GivenSettings;
@@ -115,13 +114,6 @@ final class ChainOptions implements GivenSettings {
     private boolean noAddressPrefix;
 
     @Option(
-            names = "--raw-bytes",
-            negatable = true,
-            description = "Set or remove the chain's setting network = \"celestia\". --raw-bytes is an older name"
-                    + " for `--network celestia`.")
-    private Boolean rawBytes;
-
-    @Option(
             names = "--guess-votes",
             negatable = true,
             description =
@@ -148,7 +140,7 @@ final class ChainOptions implements GivenSettings {
         rpcCa.read(command);
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
         command.require(
-                !noNetwork || (network == null && !Boolean.TRUE.equals(rawBytes)),
+                !noNetwork || network == null,
                 "give either a network or --no-network");
         command.require(
                 addressPrefix == null || !noAddressPrefix, "give either --address-prefix or --no-address-prefix");
@@ -227,28 +219,15 @@ final class ChainOptions implements GivenSettings {
     public NetworkChoice chooseNetwork(ChainDefinition chain) {
         NetworkChoice choice = NetworkChoice.of(
                 chain.namedNetwork(), chain.id(), Optional.of(chain.key().publicKey()));
-        return chain.namedNetwork().isEmpty() && removes(choice.network()) ? NetworkChoice.NONE : choice;
+        return chain.namedNetwork().isEmpty() && noNetwork ? NetworkChoice.NONE : choice;
     }
 
     private Optional<Network> networkOf(ChainDefinition chain) {
-        Optional<Network> named = NetworkChoice.option(network);
-        Optional<Network> given;
-        try {
-            given = NetworkSetting.of(named, Optional.ofNullable(rawBytes));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    (rawBytes ? "--raw-bytes" : "--no-raw-bytes") + " contradicts --network " + network
-                            + "; leave it out",
-                    e);
-        }
+        Optional<Network> given = NetworkChoice.option(network);
         // Refuses a network in which the chain's key cannot work.
         given.ifPresent(one ->
                 NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
-        return given.or(() -> removes(chain.namedNetwork()) ? Optional.empty() : chain.namedNetwork());
-    }
-
-    private boolean removes(Optional<Network> present) {
-        return noNetwork || (Boolean.FALSE.equals(rawBytes) && present.equals(Optional.of(Network.ofRawBytes())));
+        return given.or(() -> noNetwork ? Optional.empty() : chain.namedNetwork());
     }
 
     @Override

@@ -17,12 +17,12 @@ import picocli.CommandLine.Parameters;
             "The command waits for the new member, asks you to compare its host fingerprint, adds it, and sends"
                     + " it the keys. With threshold keys, it also names the holders that must consent to a new"
                     + " share, and waits for them. If the command is interrupted, run it again.",
-            NewMemberCommand.OLDER_FORMS
+            NewMemberCommand.WITH_ID
         },
         exitCodeList = {
             MembershipCommand.DONE,
             ExitHelp.WRONG_USAGE,
-            "10-13:the configuration, directory or CA cannot be used, or keys or shares are still missing",
+            "10-13:the configuration cannot be used, or keys or shares are still missing",
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
             MembershipCommand.REFUSED,
             MembershipCommand.UNKNOWN

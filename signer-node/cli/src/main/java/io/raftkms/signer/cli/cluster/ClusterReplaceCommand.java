@@ -19,12 +19,12 @@ import picocli.CommandLine.Parameters;
                     + " it the keys. It then moves leadership away from the old member, and removes that member."
                     + " With threshold keys, it finally names the holders that must consent to a new share, and"
                     + " waits for them. If the command is interrupted, run it again.",
-            NewMemberCommand.OLDER_FORMS + " The old member must then not be the leader."
+            NewMemberCommand.WITH_ID + " The old member must then not be the leader."
         },
         exitCodeList = {
             MembershipCommand.DONE,
             ExitHelp.WRONG_USAGE,
-            "10-13:the configuration, directory or CA cannot be used, too few shares would be left, or keys or"
+            "10-13:the configuration cannot be used, too few shares would be left, or keys or"
                     + " shares are still missing",
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
             MembershipCommand.REFUSED,

@@ -24,11 +24,11 @@ final class JoinOptions {
     @Mixin
     private ConfirmedReceivers receivers;
 
-    /** The other forms neither wait nor send keys, and must not seem to. */
+    /** The form with an id neither waits nor sends keys, and must not seem to. */
     void requireAbsent(BaseCommand command) {
         command.require(
                 seconds == null && receivers.to().isEmpty(),
-                "--wait and --to need a MEMBER of the form NAME=HOST, without --out");
+                "--wait and --to need a MEMBER of the form NAME=HOST");
     }
 
     /** @throws IllegalArgumentException if the new member's address is malformed */

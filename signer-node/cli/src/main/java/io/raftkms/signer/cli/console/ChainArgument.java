@@ -33,7 +33,6 @@ final class ChainArgument implements IParameterPreprocessor {
             "cluster init",
             "cluster recover",
             "cluster relay add",
-            "cluster relay renew",
             "drill failover",
             "drill site",
             "bench",

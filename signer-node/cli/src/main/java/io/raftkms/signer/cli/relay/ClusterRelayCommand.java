@@ -4,7 +4,6 @@ import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.relay.AdmissionCommands.RelayAdmitCommand;
 import io.raftkms.signer.cli.relay.AdmissionCommands.RelayInviteCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayAddCommand;
-import io.raftkms.signer.cli.relay.RelayCommands.RelayRenewCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayRevokeCommand;
 import io.raftkms.signer.cli.relay.StandbyCommands.RelayRetireCommand;
 import io.raftkms.signer.cli.relay.StandbyCommands.RelayStandbyCommand;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "relay",
         description =
-                "Admit, renew, retire and revoke relays, and add standby hosts. A relay runs on a validator node's host.",
+                "Admit, retire and revoke relays, and add standby hosts. A relay runs on a validator node's host.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RelayInviteCommand.class,
@@ -22,7 +21,6 @@ import picocli.CommandLine.Command;
             RelayStandbyCommand.class,
             RelayRetireCommand.class,
             RelayAddCommand.class,
-            RelayRenewCommand.class,
             RelayRevokeCommand.class
         })
 public final class ClusterRelayCommand extends CommandGroup {}

@@ -15,7 +15,6 @@ import io.raftkms.signer.operator.chain.NodeHosts;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
-import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.homes.RelayHome;
 import io.raftkms.signer.operator.homes.RelayHome.Node;
 import io.raftkms.signer.operator.homes.RelayHome.RelayPlan;
@@ -34,53 +33,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands of relays: {@code relay} runs one, and {@code cluster relay …} makes, renews and revokes them. */
+/** The commands of relays: {@code relay} runs one, and {@code cluster relay …} makes and revokes them. */
 final class RelayCommands {
     private static final int PEER_PORT = 26671;
     private static final int MAX_DAYS = 36_500;
 
     private RelayCommands() {}
-
-    /** What the commands have in common that issue a relay's certificate. */
-    abstract static class IssuingCommand extends BaseCommand {
-        @Option(
-                names = "--ca",
-                required = true,
-                paramLabel = "DIR",
-                description = "Use the CA in this directory (ca.pem and ca.key).")
-        protected Path ca;
-
-        @Option(
-                names = "--out",
-                required = true,
-                paramLabel = "DIR",
-                description = "Write to this directory, which must be new or empty.")
-        protected Path out;
-
-        @Option(
-                names = "--days",
-                paramLabel = "DAYS",
-                defaultValue = "" + CertificateAuthority.LONGEST_DAYS,
-                description = "Issue the certificate for this many days. The certificate never expires later than"
-                        + " the CA."
-                        + " Default: ${DEFAULT-VALUE}.")
-        private int days;
-
-        @Mixin
-        protected ResultOption result;
-
-        /** What {@code --json} prints. */
-        record Result(String name, String directory, List<String> chains) {}
-
-        IssuingCommand(Environment environment) {
-            super(environment);
-        }
-
-        final Duration validity() {
-            require(days >= 1 && days <= MAX_DAYS, "--days must be 1 to " + MAX_DAYS);
-            return Duration.ofDays(days);
-        }
-    }
 
     /** {@code raftkms cluster relay add}. */
     @Command(
@@ -98,7 +56,7 @@ final class RelayCommands {
                 ExitHelp.FILE + "the directory is not empty or cannot be written",
                 ExitHelp.TLS + "the CA directory cannot be used"
             })
-    static final class RelayAddCommand extends IssuingCommand {
+    static final class RelayAddCommand extends BaseCommand {
         @Parameters(paramLabel = "NAME", description = "The relay's name: 1-32 lower-case letters, digits and hyphens.")
         private String name;
 
@@ -126,6 +84,35 @@ final class RelayCommands {
                         + " tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
         private List<String> validators;
 
+        @Option(
+                names = "--ca",
+                required = true,
+                paramLabel = "DIR",
+                description = "Use the CA in this directory (ca.pem and ca.key).")
+        private Path ca;
+
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "DIR",
+                description = "Write to this directory, which must be new or empty.")
+        private Path out;
+
+        @Option(
+                names = "--days",
+                paramLabel = "DAYS",
+                defaultValue = "" + CertificateAuthority.LONGEST_DAYS,
+                description = "Issue the certificate for this many days. The certificate never expires later than"
+                        + " the CA."
+                        + " Default: ${DEFAULT-VALUE}.")
+        private int days;
+
+        @Mixin
+        private ResultOption result;
+
+        /** What {@code --json} prints. */
+        record Result(String name, String directory, List<String> chains) {}
+
         RelayAddCommand(Environment environment) {
             super(environment);
         }
@@ -139,6 +126,7 @@ final class RelayCommands {
             require(
                     chains.size() == 1 || chains.size() == validators.size(),
                     "give one --chain-id, or one for each --validator");
+            require(days >= 1 && days <= MAX_DAYS, "--days must be 1 to " + MAX_DAYS);
             List<Node> nodes = IntStream.range(0, validators.size())
                     .mapToObj(i -> new Node(chains.get(chains.size() == 1 ? 0 : i), validators.get(i)))
                     .toList();
@@ -149,7 +137,7 @@ final class RelayCommands {
                             .distinct()
                             .toList(),
                     nodes,
-                    validity());
+                    Duration.ofDays(days));
             Path home = environment.path(out);
             try {
                 RelayHome.write(AuthorityDirectory.openNamed(environment, ca), plan, environment.random(), home);
@@ -159,75 +147,6 @@ final class RelayCommands {
             result.print(
                     new Result(relay, home.toString(), plan.chains()),
                     text -> NewClusterReport.printRelayHome(text, plan, home));
-            return ExitCode.OK.code();
-        }
-    }
-
-    /** {@code raftkms cluster relay renew}. */
-    @Command(
-            name = "renew",
-            description = {
-                "Issue a new key and certificate for a relay. Run this command on the machine with" + " the CA key.",
-                "The old certificate stays valid until it expires. If the relay's old key was stolen, do not renew"
-                        + " the certificate: revoke the relay."
-            },
-            exitCodeList = {
-                ExitHelp.OK + "the files are written",
-                ExitHelp.WRONG_USAGE,
-                ExitHelp.FILE + "the directory is not empty or cannot be written",
-                ExitHelp.TLS + "the CA directory cannot be used"
-            })
-    static final class RelayRenewCommand extends IssuingCommand {
-        @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
-        private String name;
-
-        @Option(
-                names = "--chain-id",
-                required = true,
-                paramLabel = "ID",
-                description = "Allow the relay to request signatures for this chain. Repeat for each of its chains.")
-        private List<String> chains;
-
-        /**
-         * What {@code --json} prints.
-         *
-         * @param admit the command that admits the new key in place of the old one
-         */
-        record Renewed(String name, String directory, List<String> chains, String admit) {}
-
-        RelayRenewCommand(Environment environment) {
-            super(environment);
-        }
-
-        @Override
-        public Integer call() {
-            String relay = nameOf(this, name);
-            chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
-            Duration validity = validity();
-            AuthorityDirectory authority = AuthorityDirectory.openNamed(environment, ca);
-            Path directory = environment.path(out);
-            RelayIdentity renewed;
-            try {
-                renewed = RelayHome.renew(
-                        authority,
-                        relay,
-                        chains.stream().distinct().toList(),
-                        validity,
-                        environment.random(),
-                        directory);
-            } catch (IOException e) {
-                throw Text.notWritten(directory, e);
-            }
-            String admit = renewed.admittingCommand() + " --replace";
-            result.print(new Renewed(relay, directory.toString(), renewed.chains(), admit), text -> {
-                text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
-                text.println("Copy these files to tls/ in the relay's home, make them readable only by"
-                        + " the relay's user, and restart the relay.");
-                text.println("This is a new key. If you admitted the relay's old key, you must also admit the new"
-                        + " key. Otherwise the relay loses access to its chains. When you restart the relay,"
-                        + " run this on a member with keys:");
-                text.println("  " + admit);
-            });
             return ExitCode.OK.code();
         }
     }

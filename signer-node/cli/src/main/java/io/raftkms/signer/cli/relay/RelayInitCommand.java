@@ -91,7 +91,7 @@ public final class RelayInitCommand extends BaseCommand {
             names = "--tls",
             paramLabel = "DIR",
             description = "With --move, for a relay whose certificate the old CA issued: take the new certificate"
-                    + " from this output of `cluster relay renew`.")
+                    + " from this output of `cluster relay add`.")
     private Path issued;
 
     @Mixin

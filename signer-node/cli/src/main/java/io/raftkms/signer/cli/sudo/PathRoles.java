@@ -39,7 +39,7 @@ final class PathRoles {
         declare(INDEX, "chain add --from", "chain apply FILE");
         declare(INPUT, "--key", "--keys", "--state", "--rpc-ca", "--request", "--tls", "--anchor", "--phases-of");
         declare(INPUT, "--passphrase-file", "--password-file", "--backup-passphrase-file", "--keys-passphrase-file");
-        declare(INPUT, "--bundle", "--bundle-ca", "state verify --ca");
+        declare(INPUT, "--bundle", "--old-ca", "state verify --ca");
         declare(INPUT, "IN", "SHARE", "BUNDLE", "CERTIFICATE", "STATE.json");
         declare(INPUT, "softsign show PATH", "yubihsm keys import FILE", "state recover FILE", "join FILE");
         declare(INPUT, "audit verify DIR", "audit export DIR", "audit conflicts DIR");

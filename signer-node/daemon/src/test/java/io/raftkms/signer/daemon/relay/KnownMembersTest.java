@@ -484,7 +484,7 @@ class KnownMembersTest {
         answer("a", 1, said(true, 1, THREE));
 
         assertThat(notReady()).contains("no member that answers has a key on chain chain-1 [key_not_configured]");
-        assertThat(members.warnings()).singleElement().asString().contains("relay.toml", "cluster relay renew");
+        assertThat(members.warnings()).singleElement().asString().contains("relay.toml", "cluster cert renew");
     }
 
     @Test

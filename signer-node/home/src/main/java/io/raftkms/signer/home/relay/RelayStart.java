@@ -45,10 +45,11 @@ public final class RelayStart {
                 configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
                         + ", but a [[validator]] has chain " + chainId,
                 Advice.of(
-                        "correct chain_id in that table, or issue a certificate for all of the relay's chains. To issue the"
-                                + " certificate, go to the directory that contains ca/ and run: ",
-                        Remedy.local("cluster relay renew")
-                                .with(identity.name(), "--ca", "ca", "--out", "renewed")
+                        "correct chain_id in that table, or renew the certificate for all of the relay's chains, as"
+                                + " docs/other-setups.md#a-relay-with-a-ca-certificate shows. In the directory that"
+                                + " contains ca/, pipe the relay's request into: ",
+                        Remedy.local("cluster cert renew")
+                                .with("--ca", "ca", "--relay", identity.name())
                                 .with(configuration.validators().stream()
                                         .map(validator -> validator.chainId())
                                         .distinct()

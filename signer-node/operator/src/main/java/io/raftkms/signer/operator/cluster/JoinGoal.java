@@ -38,16 +38,6 @@ public record JoinGoal(String argument, Optional<String> old, boolean listener, 
         return new JoinGoal(argument, other, listener, allowNoSpare && other.isPresent());
     }
 
-    /** The command line of the older form, which takes the new member with its id. */
-    Remedy secondStep(String member) {
-        return new JoinGoal(member, old, false, allowNoSpare).command().withIf(listener, "--listener");
-    }
-
-    /** Whether the {@link #secondStep} is a plain {@code cluster add}, which need not be repeated after a repair of shares. */
-    boolean addIsLast() {
-        return old.isEmpty() && !listener && !allowNoSpare;
-    }
-
     /** The command line that asks for this. */
     Remedy command() {
         return old.map(name -> Remedy.run("cluster replace").with(name))

@@ -79,7 +79,7 @@ public final class MembershipChange {
                         old -> shares.afterRemoving(old, report), () -> shares.afterAdding(goal.name(), report));
     }
 
-    /** The older form, for a member that is given with its id: changes only the membership, and asks nothing. */
+    /** For a member that is given with its id: changes only the membership, and asks nothing. */
     public void admit(JoinGoal goal, JoiningMember joiner) {
         goal.old().ifPresentOrElse(old -> replace(goal, old, joiner), () -> add(goal, joiner));
     }
@@ -199,7 +199,7 @@ public final class MembershipChange {
     }
 
     private <Q> GroupReport onLeader(JoinGoal goal, AdminRoute<Q, GroupReport> route, Q request) {
-        return connection.onLeader(route, request, AdminRoute.GROUP_CHANGE_LIMIT, goal.secondStep(goal.argument()));
+        return connection.onLeader(route, request, AdminRoute.GROUP_CHANGE_LIMIT, goal.command());
     }
 
     private static boolean signs(JoinGoal goal, JoiningMember joiner) {

@@ -86,7 +86,7 @@ public record Invitation(
         files.put(HomeLayout.CA, utf8(ca.currentPem()));
         files.put(HomeLayout.CERTIFICATE, utf8(credential.certificatePem()));
         files.put(HomeLayout.CERTIFICATE_KEY, credential.keyPem());
-        JoiningHome.revoked(ca.certificateFile()).ifPresent(list -> files.put(JoiningHome.REVOKED_FILE, utf8(list)));
+        RevokedList.revoked(ca.certificateFile()).ifPresent(list -> files.put(RevokedList.REVOKED_FILE, utf8(list)));
         return new Invitation(
                 ca.authority().clusterId(),
                 plan.id().toString(),

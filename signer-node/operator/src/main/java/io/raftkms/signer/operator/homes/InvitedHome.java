@@ -24,7 +24,7 @@ import java.util.Set;
 /** Writes the home that an invitation describes into an empty directory. Call {@link #unpack} first. */
 public record InvitedHome(Invitation invitation, Path directory) {
     private static final Set<String> READABLE = Set.of(
-            HomeLayout.CONFIGURATION, HomeLayout.CA, HomeLayout.CERTIFICATE, JoiningHome.REVOKED_FILE, HomeOrigin.FILE);
+            HomeLayout.CONFIGURATION, HomeLayout.CA, HomeLayout.CERTIFICATE, RevokedList.REVOKED_FILE, HomeOrigin.FILE);
     private static final int MAX_KEY_FILE = 1024 * 1024;
 
     /**
@@ -111,7 +111,7 @@ public record InvitedHome(Invitation invitation, Path directory) {
         }
         if (!revoked.isEmpty()) {
             Files.writeString(
-                    directory.resolve(JoiningHome.REVOKED_FILE),
+                    directory.resolve(RevokedList.REVOKED_FILE),
                     String.join("\n", revoked) + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);

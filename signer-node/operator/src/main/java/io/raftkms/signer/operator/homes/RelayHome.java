@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Writes the home of a relay, or new TLS files for one: everything, or nothing. A relay's home has no consensus key. */
+/** Writes the home of a relay: everything, or nothing. A relay's home has no consensus key. */
 public final class RelayHome {
     private RelayHome() {}
 
@@ -42,7 +42,7 @@ public final class RelayHome {
             throws IOException {
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             write(authority.authority(), authority.bundlePem(), plan, random, staged.path());
-            JoiningHome.writeRevoked(staged.path(), authority.certificateFile());
+            RevokedList.writeRevoked(staged.path(), authority.certificateFile());
             staged.publish();
         }
     }
@@ -112,27 +112,6 @@ public final class RelayHome {
         NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));
         NewFiles.writeReadable(home.resolve(RelayConfiguration.FILE_NAME), toml.toString());
         HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);
-    }
-
-    /**
-     * Writes a directory that has only {@code tls/}, with a new key and certificate.
-     *
-     * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
-     */
-    public static RelayIdentity renew(
-            AuthorityDirectory authority,
-            String name,
-            List<String> chains,
-            Duration validity,
-            SecureRandom random,
-            Path directory)
-            throws IOException {
-        Credential renewed = authority.authority().issueRelay(name, chains, validity);
-        try (StagedDirectory staged = new StagedDirectory(directory, random)) {
-            writeTls(staged.path(), authority.bundlePem(), renewed);
-            staged.publish();
-        }
-        return RelayIdentity.of(renewed.certificate()).orElseThrow();
     }
 
     private static void writeTls(Path home, String authorities, Credential relay) throws IOException {

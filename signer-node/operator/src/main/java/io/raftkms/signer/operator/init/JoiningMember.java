@@ -4,8 +4,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.signer.admin.api.AddMemberRequest;
 
 /**
- * A new member whose home exists already, in the form that {@code cluster add --out} prints:
- * {@code NAME#NONCE=HOST:RAFT,PEER}.
+ * A new member with its id: {@code NAME#NONCE=HOST:RAFT,PEER}.
  *
  * @param address address and ports, without bind address and HTTP port
  */
@@ -20,8 +19,7 @@ public record JoiningMember(MemberId id, MemberArgument address) {
     public static JoiningMember parse(String text) {
         int equals = text.indexOf('=');
         if (equals < 0 || text.indexOf('#') < 0 || text.indexOf('#') > equals) {
-            throw new IllegalArgumentException("\"" + text + "\" does not have the form " + FORM
-                    + "; use the value that `cluster add --out` printed");
+            throw new IllegalArgumentException("\"" + text + "\" does not have the form " + FORM);
         }
         MemberId id = MemberId.parse(text.substring(0, equals));
         MemberArgument address = MemberArgument.parse(id.name() + text.substring(equals));

@@ -54,23 +54,6 @@ public final class MemberPlans {
     }
 
     /**
-     * Plans one more member, whose ports must differ from those of the others.
-     *
-     * @param others the members in the order in which they were planned; a member whose HTTP port is unknown has the
-     *     default port of its place in this order
-     * @param near members that may no longer exist: their HTTP ports are not assigned, but may be requested
-     * @throws IllegalArgumentException saying what clashes and what to write instead
-     */
-    public MemberPlan planBeside(List<MemberArgument> others, List<MemberArgument> near, MemberArgument joiner) {
-        MemberArgument.requireReachable(joiner);
-        others.forEach(this::keep);
-        takeNameAndPorts(joiner);
-        near.forEach(this::keep);
-        others.forEach(this::httpPort);
-        return plan(joiner);
-    }
-
-    /**
      * Plans one more member without knowing which of the others still exist. It may take the ports of one of them, and
      * then gets the same HTTP port as well.
      *
@@ -87,7 +70,10 @@ public final class MemberPlans {
                         OptionalInt.of(one.httpPort())))
                 .filter(one -> !port(one.raftPort(), one).equals(port(joiner.raftPort(), joiner)))
                 .toList();
-        return planBeside(List.of(), near, joiner);
+        MemberArgument.requireReachable(joiner);
+        takeNameAndPorts(joiner);
+        near.forEach(this::keep);
+        return plan(joiner);
     }
 
     private MemberPlan plan(MemberArgument member) {

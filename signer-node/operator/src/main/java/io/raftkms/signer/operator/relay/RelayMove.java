@@ -73,16 +73,7 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
                     Advice.of(
                             "Issue a certificate with the new CA, copy the directory to this host, and add --tls renewed."
                                     + " In the directory that contains the new ca/, run: ",
-                            Remedy.local("cluster relay renew")
-                                    .with(
-                                            name,
-                                            "--ca",
-                                            "ca",
-                                            "--out",
-                                            "renewed",
-                                            "--chain-id",
-                                            own.chains().get(0))
-                                    .with(further("--chain-id", own.chains()))));
+                            issuing(own)));
         }
         Credential next = issued.isPresent()
                 ? issuedIn(issued.get())
@@ -96,6 +87,17 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
             RelayHome.replaceCredential(home, next);
         }
         return true;
+    }
+
+    /** The command writes a whole home. Only its tls/ is used, so the nodes' addresses do not matter. */
+    private Remedy issuing(RelayIdentity own) {
+        Remedy add = Remedy.local("cluster relay add")
+                .with(name, "--ca", "ca", "--out", "renewed", "--member", members.get(0));
+        int port = 26658;
+        for (String chain : own.chains()) {
+            add = add.with("--chain-id", chain, "--validator", "tcp://127.0.0.1:" + port++);
+        }
+        return add;
     }
 
     private String withMembers(Path file) throws IOException {

@@ -137,7 +137,7 @@ public record RelaySetup(
                     MessageCode.FILE_EXISTS,
                     home + " contains a CA-issued certificate, and its CA certificates do not match the"
                             + " given fingerprints",
-                    "Renew the certificate with " + Remedy.named("cluster relay renew")
+                    "Renew the certificate with " + Remedy.named("cluster cert renew")
                             + ", or give a new directory with --out.");
         }
         if (caChanged && !dryRun) {

@@ -52,11 +52,9 @@ class HttpListenTest {
     })
     void laterMembersInheritTheAddress(String option, String first, String later) throws Exception {
         JsonNode made = new ObjectMapper().readTree(works("cluster init --json --out m" + FIRST + " " + option));
-        works("cluster add d=10.0.0.4 --ca m/ca --out d -c m/b/raftkms.toml");
 
         assertThat(made.at("/members/1/http_listen").asText()).isEqualTo(first);
         assertThat(listen("m/b")).isEqualTo(first);
-        assertThat(listen("d")).isEqualTo(later);
         assertThat(invited("e=10.0.0.4", "m/b")).isEqualTo(later);
     }
 
@@ -86,10 +84,9 @@ class HttpListenTest {
     @Test
     void aMemberBehindNatUsesTheAddressThatItBinds() throws Exception {
         works("cluster init --http-listen own --out m" + FIRST + ",listen=192.168.0.3");
-        works("cluster add d=10.0.0.4 --ca m/ca --out d -c m/c/raftkms.toml");
 
         assertThat(listen("m/c")).isEqualTo("192.168.0.3:26680");
-        assertThat(listen("d")).isEqualTo("10.0.0.4:26680");
+        assertThat(invited("d=10.0.0.4", "m/c")).isEqualTo("10.0.0.4:26680");
     }
 
     @Test

@@ -38,31 +38,10 @@ class NoiseHomesTest {
         assertThat(Files.readString(key("b"))).isNotEqualTo(Files.readString(key("a")));
     }
 
-    @Test
-    void aJoiningMemberGetsTheKeyOfTheOtherHome() {
-        init(NOISE);
-
-        assertThat(add().out()).doesNotContain("kms-identity.key");
-        assertThat(key("d")).hasSameBinaryContentAs(key("a"));
-    }
-
-    @Test
-    void aJoiningMemberGetsNoNewKeyIfTheOtherHomeLacksIt() throws IOException {
-        init(NOISE);
-        Files.delete(key("a"));
-
-        assertThat(add().out()).contains("Copy secrets/kms-identity.key");
-        assertThat(key("d")).doesNotExist();
-    }
-
     private CommandRun init(String validator) {
         return run(
                 "cluster init --chain-id c-1 --out out --member a=10.0.0.1 --member b=10.0.0.2 --member c=10.0.0.3 --validator "
                         + validator);
-    }
-
-    private CommandRun add() {
-        return run("cluster add d=10.0.0.4 -c out/a/raftkms.toml --ca out/ca --out out/d");
     }
 
     private CommandRun run(String words) {

@@ -100,7 +100,7 @@ class RecoveryFromABundleTest {
     @Test
     void aloneItDoesNotSayWhatWasSealedSince() {
         List<String> line = new ArrayList<>(List.of("cluster", "recover", "--margin", "50", "--chain-id", "chain-1"));
-        line.addAll(List.of("--bundle", "bundle.json", "--bundle-ca", "ca.pem", "--member", "x=10.0.0.1"));
+        line.addAll(List.of("--bundle", "bundle.json", "--old-ca", "ca.pem", "--member", "x=10.0.0.1"));
         line.addAll(List.of("--validator", "tcp://10.0.0.9:26658", "--out", "new"));
 
         assertRefused(
@@ -236,7 +236,7 @@ class RecoveryFromABundleTest {
 
     private CommandRun recover(List<String> fenced, String... more) {
         List<String> line = new ArrayList<>(List.of("cluster", "recover", "--margin", "50", "--chain-id", "chain-1"));
-        line.addAll(List.of("--bundle", "bundle.json", "--bundle-ca", "ca.pem"));
+        line.addAll(List.of("--bundle", "bundle.json", "--old-ca", "ca.pem"));
         line.addAll(List.of("--member", "x=10.0.0.1", "--member", "y=10.0.0.2", "--member", "z=10.0.0.3"));
         line.addAll(List.of("--validator", "tcp://10.0.0.9:26658", "--out", "new"));
         line.addAll(fenced);

@@ -64,23 +64,6 @@ class RelayCommandsTest {
     }
 
     @Test
-    void renewsWithANewKeyAndOverwritesNothing() throws Exception {
-        CommandRun renewed =
-                run(0, "cluster relay renew relay:node --ca out/ca --chain-id c-1 --chain-id c-2 --out new");
-        CommandRun again = run(11, "cluster relay renew node --ca out/ca --chain-id c-1 --out out/relay");
-
-        assertThat(identity("new").chains()).containsExactly("c-1", "c-2");
-        assertThat(directory.resolve("new/tls/relay.key"))
-                .content()
-                .isNotEqualTo(Files.readString(directory.resolve("out/relay/tls/relay.key")));
-        assertThat(again.err()).contains("out/relay");
-        assertThat(renewed.out()).contains(identity("new").admittingCommand() + " --replace");
-        assertThat(run(0, "cluster relay renew node --ca out/ca --chain-id c-1 --out newer --json")
-                        .out())
-                .contains("\"admit\" : \"" + identity("newer").admittingCommand() + " --replace\"");
-    }
-
-    @Test
     void saysWhichCommandTakesWhichFile() {
         assertThat(run(10, "relay -c out/a/raftkms.toml").err()).contains("a member's configuration");
         assertThat(run(10, "cluster status -c out/relay/relay.toml").err())

@@ -119,18 +119,18 @@ class ChainCommandsTest {
         scene = new StatusScene(directory, 1, "").start();
         apply(works("chain export"));
         giveBothKeys();
-        works("chain add one --public-key " + KEY_1 + " --relay r:1 --relay s:1 --raw-bytes --rpc http://127.0.0.1:1");
+        works("chain add one --public-key " + KEY_1 + " --relay r:1 --relay s:1 --network celestia --rpc http://127.0.0.1:1");
         works("chain add two --public-key " + KEY_2 + " --validator tcp://127.0.0.1:2 --max-height 7");
 
         assertThat(refused("chain set two --relay r", 2)).contains("add --no-validator");
-        assertThat(refused("chain set twoo --raw-bytes", 22)).contains("did you mean two?");
-        assertThat(works("chain set one --no-raw-bytes --no-rpc --dry-run"))
+        assertThat(refused("chain set twoo --network celestia", 22)).contains("did you mean two?");
+        assertThat(works("chain set one --no-network --no-rpc --dry-run"))
                 .contains("- network = \"celestia\"", "- rpc");
         String exported = works("chain export");
         assertThat(exported).contains("relays = [\"r:1\", \"s:1\"]", "shared_key = true", "network = \"celestia\"");
         assertThat(apply("\uFEFF" + exported.replace("\n", "\r\n")).out()).contains("nothing to change");
 
-        works("chain set one --no-raw-bytes --no-rpc --no-relay --guess-votes");
+        works("chain set one --no-network --no-rpc --no-relay --guess-votes");
         works("chain set two --no-validator --relay r:1 --no-max-height");
         assertThat(works("chain export")).doesNotContain("network", "rpc", "validators", "max_height", "s:1");
         assertThat(refused("chain apply chains.toml", 22))

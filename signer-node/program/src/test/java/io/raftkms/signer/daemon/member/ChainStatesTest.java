@@ -33,7 +33,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -538,19 +537,14 @@ class ChainStatesTest {
 
         assertThat(chain.next()).contains("relay.toml of relay node");
         Path homes = directory.resolve("m");
-        StatusScene.Run renewal =
-                scene.runIn(homes, StatusScene.commands(chain.next()).get(0));
-        assertThat(renewal.exitCode()).as(renewal.err()).isZero();
-        try (Stream<Path> files = Files.list(homes.resolve("renewed/tls"))) {
-            for (Path file : files.toList()) {
-                Files.move(
-                        file,
-                        homes.resolve("relay/tls").resolve(file.getFileName()),
-                        StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
         Path relay = homes.resolve("relay/relay.toml");
+        Files.writeString(homes.resolve("relay.csr"), scene.works("cluster cert request --print -c " + relay));
+        StatusScene.Run renewal =
+                scene.runIn(homes, StatusScene.commands(chain.next()).get(0) + " --request relay.csr");
+        assertThat(renewal.exitCode()).as(renewal.err()).isZero();
         Files.writeString(relay, Files.readString(relay).replace("\"chain-1\"", "\"chain-2\""));
+        scene.works("cluster cert install " + Files.writeString(homes.resolve("relay.pem"), renewal.out()) + " -c "
+                + relay);
         scene.startRelay();
         scene.startNode();
         scene.signsAgain(1, 3);

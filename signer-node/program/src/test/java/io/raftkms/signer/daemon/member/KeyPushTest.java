@@ -279,12 +279,11 @@ class KeyPushTest {
     /** Creates and starts member d without any key, and returns its argument for {@code cluster replace}. */
     private String startNewMember() throws Exception {
         List<Integer> ports = FreePorts.take(3);
-        scene.works("cluster add d=127.0.0.1:%d,%d,http=%d --ca m/ca --out m/d -c %s"
-                .formatted(ports.get(0), ports.get(1), ports.get(2), scene.file("a")));
         Files.writeString(
-                scene.file("d"),
-                Files.readString(scene.file("d"))
-                        .replaceAll("(?m)^\\[\\[(chain|validator|providers\\.softsign)]]\n(?:[^\\[\n].*\n|\n)*", ""));
+                directory.resolve("invitation"),
+                scene.works("cluster invite d=127.0.0.1:%d,%d,http=%d --ca m/ca"
+                        .formatted(ports.get(0), ports.get(1), ports.get(2))));
+        scene.works("join invitation --home m/d");
         Configuration configuration = scene.configuration("d");
         joined.add(RunningMember.start(
                 configuration,

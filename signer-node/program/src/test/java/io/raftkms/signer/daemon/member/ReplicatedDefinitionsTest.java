@@ -25,7 +25,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -158,19 +157,16 @@ class ReplicatedDefinitionsTest {
     private void join(TestMembers members, String name) throws Exception {
         List<Integer> ports = FreePorts.take(3);
         Path homes = directory.resolve("cluster");
-        run(
-                members,
-                members.leader(),
-                "cluster add %s=127.0.0.1:%d,%d,http=%d --ca %s --out %s"
+        MemberSettings.Member via = members.configuration(members.leader())
+                .cluster()
+                .orElseThrow()
+                .self();
+        Path invitation = Files.writeString(
+                directory.resolve("invitation"),
+                run("cluster invite %s=127.0.0.1:%d,%d,http=%d --ca %s --via 127.0.0.1:%d"
                         .formatted(
-                                name,
-                                ports.get(0),
-                                ports.get(1),
-                                ports.get(2),
-                                homes.resolve("ca"),
-                                homes.resolve(name)));
-        Path key = members.configuration(members.leader()).keyFiles().get(0).path();
-        Files.copy(key, members.configuration(name).keyFiles().get(0).path(), StandardCopyOption.COPY_ATTRIBUTES);
+                                name, ports.get(0), ports.get(1), ports.get(2), homes.resolve("ca"), via.peerPort())));
+        run("join " + invitation + " --home " + homes.resolve(name));
         members.start(List.of(name));
         MemberSettings.Member joiner =
                 members.member(name).member().group().named(name).orElseThrow();
@@ -201,7 +197,11 @@ class ReplicatedDefinitionsTest {
     }
 
     private String run(TestMembers members, String on, String line) {
-        String[] words = (line + " -c " + members.configuration(on).file()).split(" ");
+        return run(line + " -c " + members.configuration(on).file());
+    }
+
+    private String run(String line) {
+        String[] words = line.split(" ");
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Program.commandLine(

@@ -276,7 +276,7 @@ class SavedFormsTest {
                         "revoked.txt",
                         revoked,
                         LISTED,
-                        file -> JoiningHome.revoked(file)
+                        file -> RevokedList.revoked(file)
                                 .orElseThrow()
                                 .lines()
                                 .filter(line -> !line.isEmpty())

@@ -2,8 +2,10 @@ package io.raftkms.signer.operator.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.CertificateSubject;
@@ -74,7 +76,10 @@ class RelayMoveTest {
                     .hasMessageContaining(MessageCode.TLS_MISMATCH.code());
         }
 
-        works("cluster relay renew node --ca new/ca --chain-id chain-1 --out renewed");
+        CommandException refused =
+                catchThrowableOfType(CommandException.class, () -> move.run(Optional.empty(), false, random));
+        String advice = refused.failures().get(0).advice().sentence();
+        works(advice.substring(advice.indexOf("cluster relay add")).replace("--ca ca", "--ca new/ca"));
         assertThat(move.run(Optional.of(directory.resolve("renewed")), false, random))
                 .isTrue();
 

@@ -20,9 +20,9 @@ public final class ReasonsSection {
     private static final Pattern NEXT_CLAUSE = Pattern.compile("; (.)");
 
     private static final Pattern NAME = Pattern.compile(
-            "raftkms (state \\w+|cluster relay \\w+|chain set --relay)|\\[\\[\\w+]]|[\\w/]+\\.toml|\\baddr\\b"
+            "raftkms (state \\w+|cluster (?:relay|cert) \\w+|chain set --relay)|\\[\\[\\w+]]|[\\w/]+\\.toml|\\baddr\\b"
                     + "|\\w+_\\w+( = [\\w\"]+)?|(?<=set )network|(?<=member )a\\b|validator-1|cosmoshub-4"
-                    + "|renewed/tls|\\bca/");
+                    + "|docs/[\\w.#-]+|\\bca/");
 
     private static final Set<ReasonCode> OF_RELAYS = EnumSet.of(
             ReasonCode.RELAY_REVOKED,
