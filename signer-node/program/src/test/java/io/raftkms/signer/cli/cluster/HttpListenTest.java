@@ -149,7 +149,8 @@ class HttpListenTest {
             List<MemberSettings.Member> members =
                     new ArrayList<>(model.cluster().orElseThrow().members());
             members.add(invitation.self());
-            Welcome welcome = new Welcome(List.of(), false, 300, 600, "all", listen(like), List.of(), null, List.of());
+            String http = model.http().advertised(model.cluster().orElseThrow()).toString();
+            Welcome welcome = new Welcome(List.of(), false, 300, 600, "all", http, List.of(), null, List.of());
             new InvitedHome(invitation, home)
                     .configure(members, model.cluster().orElseThrow().self(), welcome, List.of());
         }

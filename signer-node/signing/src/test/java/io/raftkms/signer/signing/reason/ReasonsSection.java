@@ -22,7 +22,7 @@ public final class ReasonsSection {
     private static final Pattern NAME = Pattern.compile(
             "raftkms (state \\w+|cluster (?:relay|cert) \\w+|chain set --relay)|\\[\\[\\w+]]|[\\w/]+\\.toml|\\baddr\\b"
                     + "|\\w+_\\w+( = [\\w\"]+)?|(?<=set )network|(?<=member )a\\b|validator-1|cosmoshub-4"
-                    + "|docs/[\\w.#-]+|\\bca/");
+                    + "|\\bca/");
 
     private static final Set<ReasonCode> OF_RELAYS = EnumSet.of(
             ReasonCode.RELAY_REVOKED,
