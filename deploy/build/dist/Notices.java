@@ -19,7 +19,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Prints the licenses and copyright notices of the jars in a directory: {@code java Notices.java LIB HOLDERS [JDK-LEGAL]}. Standard input
+ * Prints the licenses and copyright notices of the jars in a directory: {@code java Notices.java LIB HOLDERS}. Standard input
  * lists the parts that must have a notice, as {@code library|part} or {@code library|}. Exits with 1 if one of them has none.
  *
  * <p>Some jars contain no notice, and some source jars only refer to a license. For such a part, the file HOLDERS has the years and holders,
@@ -71,9 +71,6 @@ final class Notices {
 
         notices.printRecorded(holders);
         notices.printLegalFiles();
-        if (arguments.length > 2) {
-            notices.printJdk(Path.of(arguments[2]));
-        }
         if (System.out.checkError()) {
             fail("cannot write the notices");
         }
@@ -132,14 +129,6 @@ final class Notices {
     private void printLegalFiles() throws IOException {
         for (Path jar : jars) {
             read(jar, LEGAL_FILE).forEach((name, text) -> print(jar.getFileName() + ", " + name, text));
-        }
-    }
-
-    private void printJdk(Path legal) throws IOException {
-        for (String module : List.of("java.base", "java.xml")) {
-            for (Path file : list(legal.resolve(module))) {
-                print("OpenJDK, " + legal.relativize(file), Files.readString(file, ISO_8859_1));
-            }
         }
     }
 

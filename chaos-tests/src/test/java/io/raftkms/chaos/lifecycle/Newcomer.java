@@ -24,7 +24,8 @@ import org.awaitility.Awaitility;
 record Newcomer(Member member, String argument) {
     /** Invites a member, and gives it the chain of member a. */
     static Newcomer make(TestValidator validator, ProcessCluster cluster, String name) throws Exception {
-        return make(validator, cluster, MemberPorts.take(), validator.directory().resolve(name));
+        return make(
+                validator, cluster, MemberPorts.take(), validator.directory().resolve(name));
     }
 
     /** @param home its last part is the member's name */

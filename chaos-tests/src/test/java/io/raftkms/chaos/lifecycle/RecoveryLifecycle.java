@@ -143,8 +143,8 @@ class RecoveryLifecycle {
         Newcomer newcomer = Newcomer.make(validator, cluster, ports.get(0), work.resolve("d"));
         newcomer.member().start();
         for (String change : List.of("add", "replace " + old.name())) {
-            String command = "raftkms cluster " + change + " '" + newcomer.argument() + "' -c " + HOME
-                    + "/raftkms.toml\n";
+            String command =
+                    "raftkms cluster " + change + " '" + newcomer.argument() + "' -c " + HOME + "/raftkms.toml\n";
             Awaitility.await(command)
                     .atMost(LIMIT)
                     .until(() -> shell.attempt(shell.machine("a"), command).exitCode() == 0);

@@ -188,7 +188,20 @@ final class Signers implements AutoCloseable {
             String issued = directory.resolve("relay-" + newId + ".pem").toString();
             Path request = Files.writeString(
                     directory.resolve("relay.csr"), mustRun("cluster", "cert", "request", "--print", "-c", file));
-            mustRun("cluster", "cert", "renew", "--ca", ca, "--relay", RELAY, "--chain-id", newId, "--request", request.toString(), "--out", issued);
+            mustRun(
+                    "cluster",
+                    "cert",
+                    "renew",
+                    "--ca",
+                    ca,
+                    "--relay",
+                    RELAY,
+                    "--chain-id",
+                    newId,
+                    "--request",
+                    request.toString(),
+                    "--out",
+                    issued);
             replace(relayConfiguration(), quoted(oldId), quoted(newId));
             mustRun("cluster", "cert", "install", issued, "-c", file);
             restartRelay();

@@ -177,15 +177,14 @@ public final class CommandIndex {
     }
 
     private static List<Task> relayTasks() {
-        return List.of(
-                task(
-                        "Add and remove relays",
-                        new Entry("invite", "Print the command that creates a relay"),
-                        new Entry("admit", "Allow a relay to connect"),
-                        new Entry("standby", "Add a relay to all chains of another relay"),
-                        new Entry("retire", "Remove a relay from all chains"),
-                        new Entry("revoke", "Refuse a relay permanently"),
-                        new Entry("add", "Create a relay for chains in raftkms.toml")));
+        return List.of(task(
+                "Add and remove relays",
+                new Entry("invite", "Print the command that creates a relay"),
+                new Entry("admit", "Allow a relay to connect"),
+                new Entry("standby", "Add a relay to all chains of another relay"),
+                new Entry("retire", "Remove a relay from all chains"),
+                new Entry("revoke", "Refuse a relay permanently"),
+                new Entry("add", "Create a relay for chains in raftkms.toml")));
     }
 
     private static List<Task> chainTasks() {

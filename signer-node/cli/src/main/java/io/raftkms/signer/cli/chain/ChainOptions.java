@@ -139,9 +139,7 @@ final class ChainOptions implements GivenSettings {
         command.require(!rpcCa.given() || !noRpcCa, "give either --rpc-ca or --no-rpc-ca");
         rpcCa.read(command);
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
-        command.require(
-                !noNetwork || network == null,
-                "give either a network or --no-network");
+        command.require(!noNetwork || network == null, "give either a network or --no-network");
         command.require(
                 addressPrefix == null || !noAddressPrefix, "give either --address-prefix or --no-address-prefix");
     }

@@ -27,8 +27,7 @@ final class JoinOptions {
     /** The form with an id neither waits nor sends keys, and must not seem to. */
     void requireAbsent(BaseCommand command) {
         command.require(
-                seconds == null && receivers.to().isEmpty(),
-                "--wait and --to need a MEMBER of the form NAME=HOST");
+                seconds == null && receivers.to().isEmpty(), "--wait and --to need a MEMBER of the form NAME=HOST");
     }
 
     /** @throws IllegalArgumentException if the new member's address is malformed */

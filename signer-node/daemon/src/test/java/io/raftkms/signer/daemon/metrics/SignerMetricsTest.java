@@ -192,8 +192,7 @@ class SignerMetricsTest {
 
         assertThat(lines())
                 .containsSequence(
-                        "# TYPE raftkms_build_info gauge",
-                        "raftkms_build_info{runtime=\"jvm\",version=\"1.2.3\"} 1");
+                        "# TYPE raftkms_build_info gauge", "raftkms_build_info{runtime=\"jvm\",version=\"1.2.3\"} 1");
     }
 
     @Test

@@ -119,7 +119,8 @@ class ChainCommandsTest {
         scene = new StatusScene(directory, 1, "").start();
         apply(works("chain export"));
         giveBothKeys();
-        works("chain add one --public-key " + KEY_1 + " --relay r:1 --relay s:1 --network celestia --rpc http://127.0.0.1:1");
+        works("chain add one --public-key " + KEY_1
+                + " --relay r:1 --relay s:1 --network celestia --rpc http://127.0.0.1:1");
         works("chain add two --public-key " + KEY_2 + " --validator tcp://127.0.0.1:2 --max-height 7");
 
         assertThat(refused("chain set two --relay r", 2)).contains("add --no-validator");

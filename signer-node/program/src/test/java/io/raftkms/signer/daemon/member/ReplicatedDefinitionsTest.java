@@ -157,10 +157,8 @@ class ReplicatedDefinitionsTest {
     private void join(TestMembers members, String name) throws Exception {
         List<Integer> ports = FreePorts.take(3);
         Path homes = directory.resolve("cluster");
-        MemberSettings.Member via = members.configuration(members.leader())
-                .cluster()
-                .orElseThrow()
-                .self();
+        MemberSettings.Member via =
+                members.configuration(members.leader()).cluster().orElseThrow().self();
         Path invitation = Files.writeString(
                 directory.resolve("invitation"),
                 run("cluster invite %s=127.0.0.1:%d,%d,http=%d --ca %s --via 127.0.0.1:%d"
