@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
 import java.nio.file.Files;
@@ -13,15 +14,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
 /**
  * A member that is about to join: its home exists and has its keys.
  *
  * @param argument the member, as the leader's command takes it
+ * @param fingerprint of its host, for {@code --to}
  */
-record Newcomer(Member member, String argument) {
+record Newcomer(Member member, String argument, String fingerprint) {
     /** Invites a member, and gives it the chain of member a. */
     static Newcomer make(TestValidator validator, ProcessCluster cluster, String name) throws Exception {
         return make(
@@ -57,11 +58,11 @@ record Newcomer(Member member, String argument) {
         Path invitation = Files.writeString(
                 home.resolveSibling(name + ".invitation"),
                 validator.program().mustRun(LIMIT, words.toArray(String[]::new)));
-        validator.program().mustRun(LIMIT, "join", invitation.toString(), "--home", home.toString());
+        String joined = validator.program().mustRun(LIMIT, "join", invitation.toString(), "--home", home.toString());
         Member member = cluster.join(name, home, ports.http());
         MemberPorts.withoutWarmUp(member.configuration());
-        String nonce = first("name = \"" + name + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
-        return new Newcomer(member, name + "#" + nonce + "=127.0.0.1:" + ports.raft() + "," + ports.peer());
+        String nonce = Printed.find("name = \"" + name + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
+        return new Newcomer(member, name + "#" + nonce + "=127.0.0.1:" + ports.raft() + "," + ports.peer(), Printed.find("Host fingerprint of " + name + ": (\\S+)", joined));
     }
 
     /** An invitation does not carry a chain of raftkms.toml, so the operator copies its tables and makes its files. */
@@ -75,7 +76,7 @@ record Newcomer(Member member, String argument) {
                 "softsign",
                 "keygen",
                 member.home().resolve("secrets/kms-identity.key").toString());
-        String key = first("(?m)^path = \"(.*)\"", tables);
+        String key = Printed.find("(?m)^path = \"(.*)\"", tables);
         String file = member.home().resolve(key).toString();
         if (!key.endsWith(".share")) {
             program.mustRun(LIMIT, "softsign", "import", validator.key().file().toString(), file);
@@ -93,15 +94,6 @@ record Newcomer(Member member, String argument) {
                 "--public-key",
                 share.required("public_key_hex").asText(),
                 file);
-    }
-
-    private static String first(String pattern, String text) {
-        return Pattern.compile(pattern)
-                .matcher(text)
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
     }
 
     /** Waits until the member answers a status request: it runs, but is not in the group yet. */

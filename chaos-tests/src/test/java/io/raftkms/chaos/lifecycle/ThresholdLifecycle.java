@@ -93,9 +93,9 @@ class ThresholdLifecycle {
                     "replace",
                     "c",
                     newcomer.argument());
-            assertThat(cluster.member("a").command("cluster", "shares", "repair", "d"))
+            assertThat(cluster.member("a").command("cluster", "shares", "repair", "d", "--to", newcomer.fingerprint()))
                     .contains("on 1 more");
-            assertThat(cluster.member("b").command("cluster", "shares", "repair", "d"))
+            assertThat(cluster.member("b").command("cluster", "shares", "repair", "d", "--to", newcomer.fingerprint()))
                     .contains("d now has share");
             cluster.replace(lost, newcomer.argument());
             Awaitility.await()
@@ -114,8 +114,9 @@ class ThresholdLifecycle {
     void growsToThreeOfFourAndReplacesARunningMember() throws Exception {
         ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
-            String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
-            assertThat(add(cluster, Newcomer.make(validator, cluster, "d")))
+            Newcomer fourth = Newcomer.make(validator, cluster, "d");
+            String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d --to " + fourth.fingerprint();
+            assertThat(add(cluster, fourth))
                     .containsSubsequence("cluster shares reshare", "--threshold 3 --holders a,b,c,d");
             runOn(cluster, reshare, "a", "b");
             awaitStatus(cluster.member("a"), "any 3 shares sign, 4 answer and fit: 1 may fail");
@@ -127,7 +128,7 @@ class ThresholdLifecycle {
             Newcomer successor = Newcomer.make(validator, cluster, "e");
             assertThat(add(cluster, successor))
                     .containsSubsequence("cluster shares reshare", "--threshold 4 --holders a,b,c,d,e");
-            runOn(cluster, "cluster shares repair e", "a", "b", "d");
+            runOn(cluster, "cluster shares repair e --to " + successor.fingerprint(), "a", "b", "d");
             cluster.replace(old, successor.argument());
             cluster.forget(old);
             assertThat(cluster.onLeader("cluster", "replace", "c", successor.argument()))
