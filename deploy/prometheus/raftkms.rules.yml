@@ -537,4 +537,4 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of relay {{ $labels.instance }} expires within 30 days. Run `raftkms cluster relay renew`."
+          summary: "The certificate of relay {{ $labels.instance }} expires within 30 days. To renew it, first run `sudo raftkms cluster cert request --print -c /var/lib/raftkms-relay/relay.toml` on that host."

@@ -1422,7 +1422,7 @@ tests:
               job: relay
               instance: node:26679
             exp_annotations:
-              summary: "The certificate of relay node:26679 expires within 30 days. Run `raftkms cluster relay renew`."
+              summary: "The certificate of relay node:26679 expires within 30 days. To renew it, first run `sudo raftkms cluster cert request --print -c /var/lib/raftkms-relay/relay.toml` on that host."
 
   - name: "not RaftkmsRelayCertificateExpires"
     interval: 15s

@@ -45,7 +45,7 @@ final class KeyReaders {
 
     /** These classes use a way to a key, but only for other secrets or for public bytes. */
     static final Set<String> OTHER_SECRETS = names("""
-            HostKey Passphrase GcpKmsDevice VaultTrust PublicKeyText StateFile SecretTiming JoiningHome
+            HostKey Passphrase GcpKmsDevice VaultTrust PublicKeyText StateFile SecretTiming
             IdentityKeyFile HostKeyFile HomeLayout NoiseIdentities ClusterInitCommand
             """);
 

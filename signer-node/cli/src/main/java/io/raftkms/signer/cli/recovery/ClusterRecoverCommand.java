@@ -85,7 +85,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand implements Re
     private List<Path> bundles = List.of();
 
     @Option(
-            names = {"--old-ca", "--bundle-ca"},
+            names = "--old-ca",
             paramLabel = "CA.pem",
             description = "Give the lost cluster's CA certificate. The command uses it to verify bundles and"
                     + " chain definitions.")
@@ -213,7 +213,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand implements Re
         require(
                 !survivors.isEmpty() || !directories.isEmpty() || !bundles.isEmpty(),
                 "specify every remaining source with --survivor, --from or --bundle");
-        require(bundles.isEmpty() || authority != null, "--bundle requires --bundle-ca");
+        require(bundles.isEmpty() || authority != null, "--bundle requires --old-ca");
 
         ClusterRecovery.Chain chain = new ClusterRecovery.Chain(
                 watch.addresses(), watch.watches(), chainWaits ? watch.firstNodeArguments() : "");

@@ -211,7 +211,7 @@ final class RelayCalls {
         if (left.toDays() < CertificateWatch.FIRST_WARNING_DAYS) {
             warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
                     + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
-                    + "; renew it with " + Remedy.named("cluster relay renew"));
+                    + "; renew it with " + Remedy.named("cluster cert renew"));
         }
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {

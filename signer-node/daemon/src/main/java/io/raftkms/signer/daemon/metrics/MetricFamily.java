@@ -248,7 +248,7 @@ public enum MetricFamily {
     BUILD_INFO(
             MetricType.GAUGE,
             "raftkms_build_info",
-            "Always 1. The labels give the raftkms version and the runtime (native or jvm)",
+            "Always 1. The labels give the raftkms version and the runtime, which is always jvm",
             "version",
             "runtime"),
     PROCESS_START(

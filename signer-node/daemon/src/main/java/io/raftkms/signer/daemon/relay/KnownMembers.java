@@ -99,7 +99,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             "In the [[validator]] table of relay.toml, set key to the address of the node's key";
     private static final String NEW_ID =
             "If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with "
-                    + Remedy.named("cluster relay renew");
+                    + Remedy.named("cluster cert renew");
 
     public static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 

@@ -40,7 +40,6 @@ import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricRegistry;
 import io.raftkms.signer.daemon.missed.JournalCursor;
 import io.raftkms.signer.daemon.missed.RequestJournal;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.RelayNodes;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.home.relay.SavedChains;
@@ -151,7 +150,7 @@ public final class RelayProcess implements AutoCloseable {
             relay.members.awaitFirstOutcome(HEAD_START);
             relay.listen();
             relay.journal.took("", MissReason.RELAY_SILENT, System.nanoTime() - launchedNanos);
-            if (relay.nodes.plan().nodes().isEmpty() && !OwnProgram.isNative()) {
+            if (relay.nodes.plan().nodes().isEmpty()) {
                 // With nodes, their votes would have to share the processor with this.
                 DaemonThreads.start("warm-up", () -> RelayRehearsal.run(relay.timer, random));
             }

@@ -83,20 +83,6 @@ public final class NoiseIdentities {
                 .toList();
     }
 
-    /**
-     * The key files that a joining member must still get from another member: relative to its home, or absolute if they
-     * are outside of it.
-     *
-     * @param like configuration of the member that the home is modelled on
-     */
-    public static List<String> missing(Configuration like, Path home) {
-        return files(like).stream()
-                .map(file -> file.startsWith(like.home()) ? like.home().relativize(file) : file)
-                .filter(file -> file.isAbsolute() || !Files.exists(home.resolve(file)))
-                .map(Path::toString)
-                .toList();
-    }
-
     /** Whether the identity key of this new cluster must be the same in all homes. */
     static boolean areNeeded(ClusterPlan plan) {
         return addresses(plan).anyMatch(ValidatorAddress::isNoise);

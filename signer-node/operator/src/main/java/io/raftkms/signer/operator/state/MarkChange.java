@@ -24,7 +24,6 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.home.definitions.DefinedChains;
-import io.raftkms.signer.io.EnvironmentAuthorities;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
@@ -124,12 +123,12 @@ public final class MarkChange {
     public EnrolmentReport run(PlanRequest request) {
         // A script is only warned of a halt.
         return new PlanLoop(new Session(), connection.poller())
-                .run(trusting(request).statingIf(System.console() == null, Statement.ACCEPT_HALT));
+                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT));
     }
 
     /** The first plan of a request. Prints nothing, and changes nothing. */
     public PlanReport preview(PlanRequest request) {
-        return planOfMember(trusting(request));
+        return planOfMember(request);
     }
 
     /** Version 0.3.0 rejects the name of a suspected halt, and would take an outdated state file as an override. */
@@ -149,10 +148,6 @@ public final class MarkChange {
                     "the member cannot check a halted chain for this command: "
                             + failed.failures().get(0).detail());
         }
-    }
-
-    private static PlanRequest trusting(PlanRequest request) {
-        return request.trusting(EnvironmentAuthorities.of(System.getenv()));
     }
 
     /**

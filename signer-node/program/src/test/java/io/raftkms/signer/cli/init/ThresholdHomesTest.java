@@ -27,8 +27,6 @@ class ThresholdHomesTest {
     private static final String SPLIT = INIT + " --threshold 2 --key @/key";
     private static final String SHARE = "/secrets/chain-1-consensus.share";
     private static final String CHECK = "config check @/c/a/raftkms.toml";
-    private static final String REPLACE =
-            "cluster replace c d=127.0.0.1:11930 --ca @/c/ca --out @/d -c @/c/a/raftkms.toml";
 
     private ShareScene scene;
     private Home a;
@@ -220,39 +218,6 @@ class ThresholdHomesTest {
 
         assertThat(scene.fails(12, CHECK)).contains("RK-1212", "found a share file");
         assertThat(scene.fails(12, "config check @/c/b/raftkms.toml")).contains("RK-1212", "found a whole key");
-    }
-
-    @Test
-    void joiningMemberGetsAFileWithoutAShare() throws Exception {
-        scene.works(SPLIT);
-
-        assertThat(scene.works(REPLACE))
-                .containsSubsequence(
-                        "raftkms cluster add", "raftkms cluster shares repair d", "raftkms cluster replace c")
-                .doesNotContain("softsign");
-
-        ShareFile own = scene.share("d" + SHARE);
-        assertThat(own.publicKey()).isEqualTo(scene.share("c/a" + SHARE).publicKey());
-        assertThat(own.threshold()).isEqualTo(2);
-        assertThat(own.shares(Optional.empty())).isEmpty();
-    }
-
-    @Test
-    void joiningMemberOfEncryptedSharesGetsNoFileThatIsNotEncrypted() throws Exception {
-        scene.works(SPLIT + " --passphrase-file @/pass");
-
-        assertThat(scene.works(REPLACE))
-                .contains("raftkms softsign empty-share --threshold 2 --public-key "
-                        + scene.share("c/a" + SHARE).publicKey().hex() + " --encrypt " + scene.file("d" + SHARE));
-        assertThat(scene.file("d" + SHARE)).doesNotExist();
-    }
-
-    @Test
-    void joiningMemberNeedsNoShareOnTheMachineWithTheCa() throws IOException {
-        scene.works(SPLIT);
-        Files.delete(scene.file("c/a" + SHARE));
-
-        assertThat(scene.works(REPLACE)).contains("softsign empty-share --threshold NUMBER --public-key PUBLIC_KEY");
     }
 
     @Test

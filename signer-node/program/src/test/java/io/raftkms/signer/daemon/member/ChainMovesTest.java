@@ -242,10 +242,9 @@ class ChainMovesTest {
         works("a", "chain take-over prepared --no-wait --rpc " + rpc.uri() + STOPPED);
         works("a", "state export --chain-id chain-2 --out bundle.json");
         scene.stop("a");
-        scene.works(
-                "cluster recover --bundle bundle.json --bundle-ca m/a/tls/ca.pem --sealed-since none --margin 9000000"
-                        + " --chain-id chain-2 --validator tcp://127.0.0.1:1 --fenced a=destroyed-for-good --out other/new"
-                        + members("w"));
+        scene.works("cluster recover --bundle bundle.json --old-ca m/a/tls/ca.pem --sealed-since none --margin 9000000"
+                + " --chain-id chain-2 --validator tcp://127.0.0.1:1 --fenced a=destroyed-for-good --out other/new"
+                + members("w"));
         assertThat(RecoveryFile.decode(Files.readAllBytes(directory.resolve("other/new/recovery.json")))
                         .chains())
                 .isEqualTo(before);

@@ -181,7 +181,7 @@ class ChainRotateCommandTest {
         assertThat(works("a", "chain show " + CHAIN).out()).contains("rotates to", address(next()));
         Files.writeString(
                 directory.resolve("before.toml"), works("a", "chain export").out());
-        works("a", "chain set " + CHAIN + " --raw-bytes");
+        works("a", "chain set " + CHAIN + " --network celestia");
         works("a", "chain apply before.toml --yes");
         works("a", "state export --out pending.json --chain-id " + CHAIN);
         refused("a", "chain remove --yes " + CHAIN, "is pending");

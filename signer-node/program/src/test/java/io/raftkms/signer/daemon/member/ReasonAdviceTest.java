@@ -13,6 +13,9 @@ import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +53,7 @@ class ReasonAdviceTest {
             case BEYOND_JUMP_LIMIT, UNCONFIRMED -> "state raise";
             case GUESSED -> "state free";
             case UPGRADE_NOT_FINAL -> "cluster finalize-upgrade";
-            case RELAY_LACKS_CHAIN -> "cluster relay renew";
+            case RELAY_LACKS_CHAIN -> "cluster cert renew";
             case WRONG_CHAIN,
                     SEVERAL_KEYS,
                     ABOVE_MAX_HEIGHT,
@@ -142,12 +145,26 @@ class ReasonAdviceTest {
 
     /** The chain has no RPC, so a halted height opens only with an override that the operator chooses. */
     private StatusScene.Run runWithOverrideIfAsked(String command) {
-        StatusScene.Run run = scene.runIn(homes, command);
+        StatusScene.Run run =
+                scene.runIn(homes, command.startsWith("cluster cert renew") ? withRelaysRequest(command) : command);
         if (!command.contains("--chain-waits")) {
             return run;
         }
         assertThat(run.exitCode()).as("without an override: %s", command).isEqualTo(22);
         return scene.runIn(homes, command + " --ignore-rpc");
+    }
+
+    /** The operator pipes the request into the command. */
+    private String withRelaysRequest(String command) {
+        scene.runIn(
+                homes,
+                "cluster relay add a --ca ca --member 127.0.0.1 --chain-id old --validator tcp://127.0.0.1:1 --out r");
+        String request = scene.works("cluster cert request --print -c " + homes.resolve("r/relay.toml"));
+        try {
+            return command + " --request " + Files.writeString(homes.resolve("r.csr"), request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The node has not asked for 20 s since. */

@@ -153,7 +153,7 @@ public enum ReasonCode {
             "no member that answers has %s on chain %s",
             s -> Advice.of(
                     "if the chain has a new id, set that id in the relay.toml of " + s.holder()
-                            + " and renew the relay's certificate with " + Remedy.named("cluster relay renew")
+                            + " and renew the relay's certificate with " + Remedy.named("cluster cert renew")
                             + "; if the id has"
                             + " not changed, add the chain and its key to every member's configuration, then run on"
                             + " each member: ",
@@ -450,10 +450,10 @@ public enum ReasonCode {
                 .flatMap(chain -> Stream.of("--chain-id", chain))
                 .toList();
         return Advice.of(
-                "issue a new certificate, copy the resulting renewed/tls directory to the relay's home, and restart"
-                        + " the relay; to issue the certificate, run this command in the directory that contains the"
-                        + " cluster's ca/ directory: ",
-                Remedy.local("cluster relay renew").with(relay.name(), "--ca", "ca", "--out", "renewed", chains));
+                "renew the relay's certificate as docs/other-setups.md#a-relay-with-a-ca-certificate shows, and restart"
+                        + " the relay; in the directory that contains the cluster's ca/ directory, pipe the relay's"
+                        + " request into: ",
+                Remedy.local("cluster cert renew").with("--ca", "ca", "--relay", relay.name(), chains));
     }
 
     private static Advice testKey(Situation s) {

@@ -106,8 +106,7 @@ class ReasonCodeTest {
 
         assertThat(sentence(ReasonCode.WRONG_CHAIN, situation(relay, RpcSituation.NONE, RUNS, ASKED, false)))
                 .contains("relay.toml")
-                .endsWith(
-                        "cluster relay renew node --ca ca --out renewed --chain-id one --chain-id other --chain-id two");
+                .endsWith("cluster cert renew --ca ca --relay node --chain-id one --chain-id other --chain-id two");
     }
 
     @ParameterizedTest
