@@ -64,7 +64,6 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
                 .limit(3)
                 .toList();
 
-        Set<Trait> now = new HashSet<>(layout);
         Map<String, Custody> expected = new HashMap<>(Map.of("a", Custody.INSIDE, "c", Custody.OUTSIDE));
         expected.put("b", layout.contains(Trait.CHAINS_IN_FILE) ? Custody.PREPARED : Custody.OUTSIDE);
         Set<String> inFile = new HashSet<>(layout.contains(Trait.CHAINS_IN_FILE) ? IN_FILE : List.of());
@@ -73,7 +72,7 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
         int drawn = 0;
         while (drawn < STEPS) {
             Operation operation = operations.get(random.nextInt(operations.size()));
-            if (!operation.fits(now)
+            if (!operation.fits(layout)
                     || !operation.fits(expected.get(chain))
                     || (operation == Operation.ADOPT && !inFile.contains(chain))) {
                 continue;
@@ -86,11 +85,11 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
                 mishap = SICKNESSES.get(sickly.nextInt(SICKNESSES.size()));
             }
             List<Operation> variants =
-                    operation.variants().stream().filter(one -> one.fits(now)).toList();
+                    operation.variants().stream().filter(one -> one.fits(layout)).toList();
             Operation variant = seed % 2 == 0 ? variants.get(varied.nextInt(variants.size())) : operation;
             steps.addAll(twists.around(
                     new Step(variant, operation.isOnChain() ? chain : "", mishap, random.nextInt(PICKS)),
-                    now,
+                    layout,
                     CHAINS.stream()
                             .filter(one -> expected.get(one) == Custody.INSIDE)
                             .toList()));
@@ -99,9 +98,6 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
             expected.put(chain, next == Custody.OUTSIDE && inFile.contains(chain) ? Custody.PREPARED : next);
             if (operation == Operation.ADOPT) {
                 inFile.remove(chain);
-            }
-            if (operation == Operation.GROW) {
-                now.remove(Trait.ONE_MEMBER);
             }
             // An operator tends to stay with one chain for a while.
             if (random.nextInt(3) == 0) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Moves all keys into a new cluster: by growth from one member, or by recovery after a loss. */
+/** Moves all keys into a new cluster, by recovery after a loss. */
 final class NewClusters {
     /** How the operator has fenced an old member. */
     static final String FENCING = "stopped-and-locked-away";
@@ -41,30 +41,6 @@ final class NewClusters {
     /** A released build cannot invite. */
     private static boolean invites(Operator operator) {
         return operator.site().has(Trait.INVITED) && operator.shell().program.equals(operator.newest());
-    }
-
-    static Result grow(Operator operator) throws Exception {
-        Site site = operator.site();
-        Member single = site.leader();
-        List<Place> places = site.newPlaces(3);
-        Path made = site.newPath("grown");
-        if (!operator.changeOn(single, "cluster grow --yes --out " + made + Site.memberOptions(places))
-                .ok()) {
-            return Result.REFUSED;
-        }
-        site.lose(single);
-        site.layout().remove(Trait.ONE_MEMBER);
-        site.installAll(places, made);
-        site.startAll();
-        for (Validator validator : operator.validators()) {
-            if (validator.isInCluster()) {
-                operator.change("state import --old-signer-stopped --chain-id " + validator.id() + " "
-                                + made.resolve("state/" + validator.id() + "-" + validator.given.address() + ".json"))
-                        .required();
-            }
-        }
-        operator.keys().check();
-        return Result.DONE;
     }
 
     /** Two members are lost. */

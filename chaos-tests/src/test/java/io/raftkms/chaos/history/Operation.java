@@ -65,7 +65,6 @@ enum Operation {
     RENEW_CERTIFICATE(1, 1, TrustWork::renewCertificate),
     REPLACE_CA(1, 3, TrustWork::replaceCa),
     REPLACE_RELAY(2, 2, TrustWork::replaceRelay),
-    GROW(4, 2, NewClusters::grow),
     RECOVER(1, 1, NewClusters::recover),
     RECOVER_FROM_BUNDLE(1, 1, NewClusters::recoverFromBundle),
 
@@ -147,7 +146,7 @@ enum Operation {
     /** The number of questions that the procedure usually asks at a terminal. */
     int questions() {
         return switch (this) {
-            case ADD, ADD_WRONG_KEY, TAKE_OVER_WITH_STALE_STATE, REMOVE, EXPORT, APPLY, ADOPT, RENAME, GROW -> 1;
+            case ADD, ADD_WRONG_KEY, TAKE_OVER_WITH_STALE_STATE, REMOVE, EXPORT, APPLY, ADOPT, RENAME -> 1;
             case TAKE_OVER, TAKE_OVER_WITH_STATE, ROTATE -> 2;
             case CANCEL_ROTATION, UNDO_RAISE, RESET_TESTNET -> 3;
             case RECOVER, RECOVER_FROM_BUNDLE, RECOVER_FROM_OLD_BUNDLE -> 4;
@@ -170,7 +169,6 @@ enum Operation {
             case STOP_ONE_NODE -> layout.contains(Trait.TWO_NODES);
             case REPLACE_RELAY -> layout.contains(Trait.RELAY);
             case CONVERT_KEY -> !layout.contains(Trait.ONE_MEMBER) && !layout.contains(Trait.CHAINS_IN_FILE);
-            case GROW -> layout.contains(Trait.ONE_MEMBER);
             case SETTLE, UPGRADE, ENCRYPT_KEYS, CRASH_MEMBER -> true;
             default -> isOnChain() || !layout.contains(Trait.ONE_MEMBER);
         };

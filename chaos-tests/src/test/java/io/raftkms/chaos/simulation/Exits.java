@@ -1,19 +1,17 @@
 package io.raftkms.chaos.simulation;
 
+import io.raftkms.signer.marks.origin.FirstMarks;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ExitRequest;
-import io.raftkms.signer.admin.api.GrowthRequest;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.FinalState;
 import io.raftkms.signer.marks.plan.ExitRule;
-import io.raftkms.signer.marks.plan.GrowthRule;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import java.util.Arrays;
@@ -72,31 +70,23 @@ record Exits(World world, Operator operator) {
         return true;
     }
 
-    /** {@code cluster grow}, and the import in the new cluster. */
+    /** Makes the cluster one that an earlier release has grown from a single member with a confirmed mark. */
     boolean grow() {
         Leader old = world.leader;
-        KeyId key = world.fixtures.key;
+        if (!old.is(key -> key.doubt().isEmpty() && key.pause().isEmpty() && key.mark().height() > 0)) {
+            return false;
+        }
         Plan end = operator.submissions.run(
-                "cluster grow",
+                "growth",
                 false,
-                repeated -> GrowthRule.plan(
-                        old.state().orElseThrow(),
-                        old.home(),
-                        true,
-                        new GrowthRequest(
-                                List.of(new GrowthRequest.Key(
-                                        key.chainId(), key.publicKey().hex(), old.is(KeyState::sealed))),
-                                false)));
+                repeated -> new ExitRule(old.state().orElseThrow(), old.home(), ExitRequest.FILE, List.of(), false).plan());
         if (!(end instanceof Plan.Done)) {
             return false;
         }
         FinalState state = FinalState.of(old.state().orElseThrow());
-        Violation.require(
-                world.isAboveAllSignatures(state.at())
-                        || old.is(last -> last.doubt().isPresent() && last.unused()),
-                "a growth hands on the last signature, or the imported mark");
+        Violation.require(world.isAboveAllSignatures(state.at()), "a growth hands on the last signature");
         world.stopNodes();
-        world.leader = new Leader(key, KnownVersions.newest(), world.fixtures.grownHome, true, Optional.empty());
+        world.leader = new Leader(world.fixtures.key, KnownVersions.newest(), FirstMarks.ANY, true, Optional.empty());
         Violation.require(operator.importGrown(encode(state)) instanceof Plan.Done, "a grown cluster takes its key");
         return true;
     }

@@ -28,7 +28,6 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 /** The keys, homes and the server that all histories of a run share. */
 final class Fixtures implements AutoCloseable {
     static final String CHAIN = "test-1";
-    static final String GROWN_CLUSTER = "grown";
 
     /** The answer of the signer with a state file, and that file afterward. */
     record FileAnswer(Answer answer, ByteString file) {}
@@ -40,7 +39,6 @@ final class Fixtures implements AutoCloseable {
     final byte[] wrongFile;
     final byte[] emptyFile;
     final FirstMarks recoveredHome;
-    final FirstMarks grownHome;
     final IndependentNode independentNode;
 
     private final Path directory;
@@ -55,7 +53,6 @@ final class Fixtures implements AutoCloseable {
         key = writeKey("validator");
         wrongKey = writeKey("stranger");
         recoveredHome = home(HomeOrigin.RECOVER, "recovered");
-        grownHome = home(HomeOrigin.GROW, GROWN_CLUSTER);
         FileSigner stranger = newSigner("stranger");
         Message vote = new Message(CHAIN, new Position(5010, 0, Position.PREVOTE), Block.NIL, Instant.EPOCH);
         stranger.answer(new Request.Sign(vote, wrongKey.publicKey().hex()));

@@ -86,8 +86,6 @@ class MarkSimulationTest {
                 1798507980381L, // a removal after a restore
                 1798507981342L, // a recovery after a lowering to height 0
                 1798507979711L, // a pause before a recovery has sealed a key
-                1798507981129L, // a removal after a stale import and a growth
-                1798507982123L, // a growth after a stale import
                 1798507979219L, // a refusal from before a lowering
                 1798507983516L, // a second signer, and then a reset
                 1798507984673L, // a file from before a reset, for a chain that waits

@@ -15,7 +15,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Claim;
@@ -138,25 +137,16 @@ final class Operator {
             world.importedOldFile = !world.isAboveAllSignatures(at);
             world.importedBlindly = world.importedOldFile && !rpcShowsEveryVote();
         }
-        Claim claim = new Claim.FromFiles(List.of(new SignerFile("state.json", file, null)), true);
+        Claim claim = new Claim.FromFiles(List.of(new SignerFile("state.json", file)), true);
         return run(
                 takeOver ? "take-over --state" : "state import",
                 new Intent(key, claim, takeOver, Stage.PREPARATION, stated, Map.of()),
                 stalled);
     }
 
-    /** If RPC shows that the single member's mark was too low, the operator adds the earlier signer's file, as advised. */
     Plan importGrown(byte[] file) {
-        SignerFile grown = new SignerFile("grown.json", file, Fixtures.GROWN_CLUSTER);
-        Plan end = importAll(grown);
-        boolean advised = Submissions.failure(end).stream()
-                .flatMap(failure -> failure.advice().remedies().stream())
-                .anyMatch(remedy -> remedy.arguments().contains(HandedOverMarks.handedOverFile(key)));
-        return advised ? importAll(grown, new SignerFile("state.json", world.file(), null)) : end;
-    }
-
-    private Plan importAll(SignerFile... files) {
-        return run("state import", Intent.of(key, new Claim.FromFiles(List.of(files), false)), seesStall());
+        List<SignerFile> files = List.of(new SignerFile("grown.json", file));
+        return run("state import", Intent.of(key, new Claim.FromFiles(files, false)), seesStall());
     }
 
     /** Raises the mark to the chain's newest block. */

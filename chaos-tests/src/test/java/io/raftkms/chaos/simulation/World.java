@@ -253,7 +253,7 @@ final class World {
 
     /** A command has found or was given this file. */
     void show(byte[] file) {
-        Optional<ShownPosition> position = ShownPosition.in(new SignerFile("state.json", file, null), fixtures.key);
+        Optional<ShownPosition> position = ShownPosition.in(new SignerFile("state.json", file), fixtures.key);
         shown = ShownPosition.highest(Stream.concat(shown().stream(), position.stream()));
         bound = shownTo == leader ? bound : HeightRoundStep.ZERO;
         shownTo = leader;

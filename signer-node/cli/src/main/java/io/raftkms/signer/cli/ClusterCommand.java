@@ -11,7 +11,6 @@ import io.raftkms.signer.cli.cluster.ClusterTransferCommand;
 import io.raftkms.signer.cli.cluster.ClusterUndrainCommand;
 import io.raftkms.signer.cli.cluster.SharesCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.growth.ClusterGrowCommand;
 import io.raftkms.signer.cli.init.ClusterInitCommand;
 import io.raftkms.signer.cli.join.ClusterInviteCommand;
 import io.raftkms.signer.cli.recovery.ClusterRecoverCommand;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Command;
         subcommands = {
             ClusterInitCommand.class,
             ClusterInviteCommand.class,
-            ClusterGrowCommand.class,
             ClusterRecoverCommand.class,
             ClusterRunCommand.class,
             ClusterStatusCommand.class,

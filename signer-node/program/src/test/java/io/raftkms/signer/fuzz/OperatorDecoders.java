@@ -18,8 +18,6 @@ import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.marks.export.BundleDoor;
-import io.raftkms.signer.operator.growth.Growth;
-import io.raftkms.signer.operator.growth.HandoverKeys;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -39,9 +37,7 @@ final class OperatorDecoders {
             TransferRequest.class,
             UpgradeRequest.class,
             ExportReport.class,
-            FailureReport.class,
-            Growth.class,
-            HandoverKeys.class);
+            FailureReport.class);
 
     private OperatorDecoders() {}
 

@@ -9,9 +9,8 @@ import io.raftkms.protocol.files.StateFile;
  * A state file of another signer, as a command has read it.
  *
  * @param path for messages, and because Horcrux puts the chain id into the name; empty if it is not known
- * @param handedOverTo the cluster for which {@code cluster grow} wrote the file; null for any other file
  */
-public record SignerFile(String path, byte[] content, String handedOverTo) {
+public record SignerFile(String path, byte[] content) {
     /** A damaged file may have been the highest, so the other files do not replace it. */
     public StateFile parse() {
         try {

@@ -24,8 +24,6 @@ import io.raftkms.signer.admin.api.FileChainsReport;
 import io.raftkms.signer.admin.api.FreeReport;
 import io.raftkms.signer.admin.api.FreeRequest;
 import io.raftkms.signer.admin.api.GroupReport;
-import io.raftkms.signer.admin.api.GrowthReport;
-import io.raftkms.signer.admin.api.GrowthRequest;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.KeyDeletionReport;
 import io.raftkms.signer.admin.api.KeyDeletionRequest;
@@ -190,17 +188,13 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<RenameRequest, RenameReport> PLAN_RENAME =
             command("/v1/plan/rename", RenameRequest.class, RenameReport.class, ForwardedBy.NOBODY);
 
-    /** Changes nothing. */
-    public static final AdminRoute<GrowthRequest, GrowthReport> PLAN_GROWTH =
-            command("/v1/plan/growth", GrowthRequest.class, GrowthReport.class, ForwardedBy.NOBODY);
-
     /** Brings back the chains of a recovery without a margin. */
     public static final AdminRoute<ReturnRequest, ReturnReport> RETURN_CHAINS =
             keyCommand("/v1/state/return", ReturnRequest.class, ReturnReport.class, ForwardedBy.VOTERS_WITH_KEYS);
     /** Seals a key without exporting its state. */
     public static final AdminRoute<SealRequest, SealReport> SEAL =
             keyCommand("/v1/state/seal", SealRequest.class, SealReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
-    /** Enrols keys as sealed, because they were sealed in the cluster from which this one has grown. */
+    /** Enrols keys as sealed, because they were sealed in a lost cluster, or have been given up since. */
     public static final AdminRoute<RecoverRequest, RecoverReport> INHERIT_SEALS = keyCommand(
             "/v1/state/inherit-seals", RecoverRequest.class, RecoverReport.class, ForwardedBy.VOTERS_WITH_KEYS);
 
@@ -334,7 +328,6 @@ public record AdminRoute<Q, R>(
             FREE,
             EXIT,
             PLAN_RENAME,
-            PLAN_GROWTH,
             PAUSE,
             RESUME,
             TRANSFER,

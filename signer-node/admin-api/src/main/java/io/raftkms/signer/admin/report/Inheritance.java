@@ -50,7 +50,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
         if (!isRecoveryUnfinished() && growing().isPresent()) {
             return ChainState.NOT_ENROLLED.seen(
                     "chain " + chain.id() + " has not been imported since the growth",
-                    HandedOverMarks.afterGrowth(growing().orElseThrow().id()));
+                    NextStep.finishGrowth());
         }
         return ChainState.NOT_ENROLLED.seen(
                 "chain " + chain.id() + " has not returned since the recovery", NextStep.recover(chain.id()));
@@ -105,6 +105,6 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
                 .filter(key -> chains.isEmpty() && !report.hasDefinedChains())
                 .findFirst()
                 .map(key -> ChainState.NOT_ENROLLED.seen(
-                        "the growth is unfinished: no chain has been imported", HandedOverMarks.afterGrowth(key.id())));
+                        "the growth is unfinished: no chain has been imported", NextStep.finishGrowth()));
     }
 }

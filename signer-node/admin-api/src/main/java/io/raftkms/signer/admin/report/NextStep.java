@@ -60,6 +60,12 @@ public record NextStep(
     /** A node that is this far behind normally uses block sync, and asks for nothing. */
     private static final long FAR_ABOVE_NODE = 1000;
 
+    /** For a key that {@code cluster grow} has sealed on a single member. Only earlier releases read what it handed over. */
+    public static Advice finishGrowth() {
+        return Advice.of("install raftkms 0.3.1 on every member, finish the growth there, and then upgrade again."
+                + " If this cluster has already signed with the key, see docs/recover.md");
+    }
+
     public static Advice takeOver(String chainId) {
         return Advice.of(Remedy.run("chain take-over").with(chainId));
     }

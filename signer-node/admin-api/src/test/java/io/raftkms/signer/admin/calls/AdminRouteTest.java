@@ -38,7 +38,6 @@ class AdminRouteTest {
                 POST /v1/state/free FreeRequest FreeReport SOCKET NOBODY needs a key
                 POST /v1/state/exit ExitRequest ExitReport SOCKET MEMBERS_WITH_KEYS needs a key
                 POST /v1/plan/rename RenameRequest RenameReport SOCKET NOBODY
-                POST /v1/plan/growth GrowthRequest GrowthReport SOCKET NOBODY
                 POST /v1/pause PauseRequest PauseReport SOCKET ANY_MEMBER
                 POST /v1/resume ResumeRequest PauseReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/transfer TransferRequest TransferReport SOCKET ANY_MEMBER

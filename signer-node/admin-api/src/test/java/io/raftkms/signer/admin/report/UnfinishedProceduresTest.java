@@ -79,8 +79,8 @@ class UnfinishedProceduresTest {
         for (boolean defined : List.of(false, true)) {
             cluster.defined = defined;
             assertThat(cluster.verdict()).isEqualTo(Verdict.DOWN);
-            assertThat(cluster.steps())
-                    .containsExactly("state import --chain-id chain-1 state/chain-1-" + ADDRESS + ".json");
+            assertThat(cluster.steps()).isEmpty();
+assertThat(cluster.report().verdict().next()).contains("raftkms 0.3.1");
             assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         }
         cluster.removed = true;

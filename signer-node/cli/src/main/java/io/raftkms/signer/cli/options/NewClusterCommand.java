@@ -182,7 +182,7 @@ public abstract class NewClusterCommand extends BaseCommand {
     }
 
     private List<MemberPlan> memberPlans() {
-        List<MemberPlan> plain = memberPlans(this, members, invite);
+        List<MemberPlan> plain = plainPlans();
         if (httpListen == null) {
             return plain;
         }
@@ -220,13 +220,12 @@ public abstract class NewClusterCommand extends BaseCommand {
         return false;
     }
 
-    /** The plans for the {@code --member} arguments of a command. */
-    public static List<MemberPlan> memberPlans(BaseCommand command, List<String> arguments, boolean invited) {
+    private List<MemberPlan> plainPlans() {
         try {
-            return new MemberPlans(command.environment.random(), invited)
-                    .plan(arguments.stream().map(MemberArgument::parse).toList());
+            return new MemberPlans(environment.random(), invite)
+                    .plan(members.stream().map(MemberArgument::parse).toList());
         } catch (IllegalArgumentException e) {
-            throw command.usage("--member: " + e.getMessage());
+            throw usage("--member: " + e.getMessage());
         }
     }
 

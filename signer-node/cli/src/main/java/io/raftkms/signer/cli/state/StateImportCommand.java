@@ -108,8 +108,7 @@ final class StateImportCommand extends BaseCommand {
             RpcAddresses nodes = chainWaits.given() ? RpcAddresses.NONE : watch.addresses();
             EnrolmentReport report = importing.run(
                     connection,
-                    new StateImport.Request(key.publicKey(), dryRun, nodes),
-                    publicKey -> request(publicKey, importing),
+                    request(importing).dryRunIf(dryRun), nodes,
                     sameCommand(files),
                     this::say);
             connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
@@ -124,8 +123,8 @@ final class StateImportCommand extends BaseCommand {
         return ExitCode.OK.code();
     }
 
-    private PlanRequest request(String publicKey, StateImport importing) {
-        return chainWaits.addTo(PlanRequest.of(key.chainId(), publicKey, importing.wanted(raise), watch.addresses())
+    private PlanRequest request(StateImport importing) {
+        return chainWaits.addTo(PlanRequest.of(key.chainId(), key.publicKey(), importing.wanted(raise), watch.addresses())
                 .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
                 .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
                 .statingIf(watch.watches(), Statement.WATCH_BLOCKS));

@@ -140,7 +140,7 @@ public final class LedgerCommands implements RouteGroup {
         Claim claim = request.file() == null
                 ? new Claim.ChainHeight(Optional.of(request.chainHeight()))
                 : new Claim.FromFiles(
-                        List.of(new SignerFile("", request.file(), request.handedOverTo())), request.raise());
+                        List.of(new SignerFile("", request.file())), request.raise());
         Intent intent = Intent.of(key, claim)
                 .statingIf(request.neverUsedElsewhere(), Statement.NEVER_USED_ELSEWHERE)
                 .statingIf(request.nodeConfirms(), Statement.NO_STATE_FILE);

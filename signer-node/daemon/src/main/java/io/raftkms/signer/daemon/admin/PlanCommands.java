@@ -109,16 +109,10 @@ public final class PlanCommands implements RouteGroup {
                         .reduce(ExtraAuthorities.NONE, ExtraAuthorities::and));
     }
 
-    /**
-     * A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. So can a dry run
-     * after a growth, because only the first real import defines the chains.
-     */
+    /** A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. */
     private KeyId key(PlanRequest request) {
-        if (request.publicKey() != null && (request.wanted().takeOver() || request.dryRun())) {
-            KeyId named = new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()));
-            if (request.wanted().takeOver() || ledger.planning().isGrown(named)) {
-                return named;
-            }
+        if (request.publicKey() != null && request.wanted().takeOver()) {
+            return new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()));
         }
         return ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
     }

@@ -74,10 +74,6 @@ public final class Planning {
         return readers;
     }
 
-    boolean isGrown(KeyId key) {
-        return home.get().isGrown(key);
-    }
-
     /**
      * Plans for an operator's command.
      *

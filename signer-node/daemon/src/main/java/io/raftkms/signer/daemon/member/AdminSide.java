@@ -154,9 +154,7 @@ final class AdminSide {
                 new MovePlans(
                         member,
                         cluster.definitions(),
-                        keys::resolve,
-                        homes,
-                        key -> keys.find(key).filter(MemberKeys::usable).isPresent()),
+                        keys::resolve),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
                 new GroupCommands(member, view, cluster.shares()::survey),
                 new ThresholdCommands(member, cluster.shares()),

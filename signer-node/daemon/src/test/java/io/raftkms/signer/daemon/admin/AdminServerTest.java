@@ -223,7 +223,7 @@ class AdminServerTest {
                     () -> client.post(
                             "/v1/state/import",
                             new ImportRequest(
-                                    "chain-1", null, "{".getBytes(StandardCharsets.UTF_8), true, false, false, null),
+                                    "chain-1", null, "{".getBytes(StandardCharsets.UTF_8), true, false, false),
                             EnrolmentReport.class),
                     MessageCode.STATE_FILE_DAMAGED,
                     "text that is not JSON");

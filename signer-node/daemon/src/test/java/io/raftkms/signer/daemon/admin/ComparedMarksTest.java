@@ -103,7 +103,7 @@ class ComparedMarksTest {
 
     private static ImportRequest file(boolean raise) {
         byte[] state = "{\"height\":\"60\",\"round\":0,\"step\":3}".getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest(CHAIN, null, state, false, raise, false, null);
+        return new ImportRequest(CHAIN, null, state, false, raise, false);
     }
 
     private static void assertRefused(CompletableFuture<?> answer) {

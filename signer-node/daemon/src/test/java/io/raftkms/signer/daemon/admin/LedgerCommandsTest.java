@@ -146,7 +146,7 @@ class LedgerCommandsTest {
                         HexFormat.of().withUpperCase().formatHex(vote.toByteArray()))
                 .getBytes(StandardCharsets.UTF_8);
 
-        commands.importState(new ImportRequest("chain-1", null, file, false, false, false, null))
+        commands.importState(new ImportRequest("chain-1", null, file, false, false, false))
                 .join();
 
         assertThat(member.ledger().key(FIRST).map(KeyState::enrolment))
@@ -202,7 +202,7 @@ class LedgerCommandsTest {
                                 .orElseThrow())
                         .contains("raftkms cluster finalize-upgrade"));
         assertThatThrownBy(() ->
-                        both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false, null)))
+                        both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED));
         assertThat(member.submitted).hasSize(before);
 
@@ -231,7 +231,7 @@ class LedgerCommandsTest {
         member.follow(FakeMember.B, 2);
 
         EnrolmentReport report = commands.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), true, false, false, null))
+                        new ImportRequest("chain-1", null, state("12", 3), true, false, false))
                 .join();
 
         assertThat(report.done()).isFalse();
@@ -245,13 +245,13 @@ class LedgerCommandsTest {
         member.follow(FakeMember.B, 2);
 
         assertThatThrownBy(() -> commands.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), false, false, false, null)))
+                        new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
     }
 
     @Test
     void importEnrolsWithAFloorAtTheFilesPosition() {
-        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false, null))
+        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false))
                 .join();
 
         assertThat(enrolment())
@@ -261,7 +261,7 @@ class LedgerCommandsTest {
     @Test
     void stateFileOfHeightZeroIsRefused() {
         assertThatThrownBy(() -> commands.importState(
-                        new ImportRequest("chain-1", null, state("0", 0), true, false, false, null)))
+                        new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_HEIGHT_ZERO))
                 .hasMessageContaining("the file's height is 0");
     }
@@ -273,7 +273,7 @@ class LedgerCommandsTest {
         byte[] file = content.getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(
-                        () -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false, null)))
+                        () -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
                 .allSatisfy(code -> assertThat(code.toDo()).contains("`raftkms chain take-over CHAIN_ID`"));
@@ -289,7 +289,7 @@ class LedgerCommandsTest {
                 .encode();
 
         assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false, null)))
+                        commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
                 .hasMessageContaining("not created by key");
         assertThat(member.submitted).isEmpty();
@@ -306,13 +306,11 @@ class LedgerCommandsTest {
         assertThatThrownBy(() -> grown.enrol(newChain()))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
         assertThatThrownBy(() -> grown.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), false, false, false, null)))
+                        new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
         assertThat(member.submitted).isEmpty();
 
-        grown.importState(new ImportRequest("chain-1", null, state("0", 0), false, false, false, "cluster"))
-                .join();
-        assertThat(enrolment()).as("a key that never signed").isEqualTo(new Enrolment.NewChain(1));
+        member.commit(new Command.Enrol(FIRST, new Enrolment.NewChain(1)));
         assertThat(grown.enrol(newChain()).join().already()).isTrue();
     }
 
@@ -334,7 +332,7 @@ class LedgerCommandsTest {
     @Test
     void importWithoutAFileIsRefused() {
         assertThatThrownBy(
-                        () -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false, null)))
+                        () -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
     }
 

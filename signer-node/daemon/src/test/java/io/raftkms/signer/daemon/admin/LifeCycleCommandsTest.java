@@ -132,7 +132,7 @@ class LifeCycleCommandsTest {
         byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
 
         assertThatThrownBy(() -> ledger.importState(
-                                new ImportRequest("chain-1", null, exported, false, false, false, null))
+                                new ImportRequest("chain-1", null, exported, false, false, false))
                         .join())
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
@@ -200,7 +200,7 @@ class LifeCycleCommandsTest {
 
     private static ImportRequest dry(ImportRequest real) {
         return new ImportRequest(
-                real.chainId(), real.publicKey(), real.file(), true, real.raise(), real.neverUsedElsewhere(), null);
+                real.chainId(), real.publicKey(), real.file(), true, real.raise(), real.neverUsedElsewhere());
     }
 
     private static HeightRoundStep at(long height) {
@@ -209,7 +209,7 @@ class LifeCycleCommandsTest {
 
     private static ImportRequest file(long height, boolean raise) {
         byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest("chain-1", null, content, false, raise, false, null);
+        return new ImportRequest("chain-1", null, content, false, raise, false);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

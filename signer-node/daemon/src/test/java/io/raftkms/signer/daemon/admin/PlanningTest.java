@@ -185,7 +185,7 @@ class PlanningTest {
 
     private static Claim file(long height) {
         byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
-        return new Claim.FromFiles(List.of(new SignerFile("", content, null)), false);
+        return new Claim.FromFiles(List.of(new SignerFile("", content)), false);
     }
 
     private List<ChainSettings> chains() {

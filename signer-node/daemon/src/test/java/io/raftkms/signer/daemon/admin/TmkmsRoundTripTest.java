@@ -59,7 +59,7 @@ class TmkmsRoundTripTest {
         }
 
         EnrolmentReport take(byte[] file) {
-            return ledger.importState(new ImportRequest(CHAIN, null, file, false, false, false, null))
+            return ledger.importState(new ImportRequest(CHAIN, null, file, false, false, false))
                     .join();
         }
 

@@ -103,7 +103,7 @@ public final class ChainChanges {
         }
         requireAllowed(all, wanted);
         if (found.isEmpty()) {
-            return; // A recovery or a growth brings a pending rotation along.
+            return; // A recovery brings a pending rotation along.
         }
         ChainDefinition before = found.get();
         if (switched && (wanted.removed() || !before.next().equals(wanted.next()))) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.marks.origin;
 
+import io.raftkms.signer.admin.report.NextStep;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -12,7 +13,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.admin.api.RecoveryFile;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.OptionalLong;
  * <tr><th>home<th>command<th>refused
  * <tr><td>a file about it cannot be read<td>none<td>everything
  * <tr><td>made by {@code cluster recover} for this key<td>{@code state recover}<td>import, init
- * <tr><td>made by {@code cluster grow} for this key<td>{@code state import} of what was handed over<td>other files, init
+ * <tr><td>made by {@code cluster grow} of an earlier release for this key<td>none<td>everything
  * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
  * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
  * <tr><td>any other<td>{@code chain take-over}<td>nothing
@@ -81,7 +81,7 @@ public final class FirstMarks {
             return Advice.of(Remedy.run("state recover").chain(chain));
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return HandedOverMarks.afterGrowth(key);
+            return NextStep.finishGrowth();
         }
         if (isHandedOver(key)) {
             return Advice.of(
@@ -142,9 +142,7 @@ public final class FirstMarks {
      */
     public void requireInit(KeyId key, Enrolment enrolment) {
         requireReadable();
-        if (madeFor(key, HomeOrigin.RECOVER) || madeFor(key, HomeOrigin.GROW)) {
-            throw handedOver(key);
-        }
+        requireNotInherited(key);
         if (isHandedOver(key)) {
             throw sealedHere(key);
         }
@@ -155,15 +153,11 @@ public final class FirstMarks {
      * Checks an enrolment from a state file.
      *
      * @param at the file's position
-     * @param handedOverTo the cluster for which {@code cluster grow} wrote the file, if it did
      * @throws CommandException {@code ENROLMENT_ELSEWHERE}, naming the right command
      */
-    public void requireFile(KeyId key, HeightRoundStep at, Optional<String> handedOverTo) {
+    public void requireFile(KeyId key, HeightRoundStep at) {
         requireReadable();
-        boolean fromGrowth = madeFor(key, HomeOrigin.GROW) && handedOverTo.equals(origin.map(HomeOrigin::clusterId));
-        if (madeFor(key, HomeOrigin.RECOVER) || (madeFor(key, HomeOrigin.GROW) && !fromGrowth)) {
-            throw handedOver(key);
-        }
+        requireNotInherited(key);
         if (isHandedOver(key) && !isAfterTheSeal(key, at)) {
             throw sealedHere(key);
         }
@@ -214,11 +208,6 @@ public final class FirstMarks {
         }
     }
 
-    /** Whether {@code cluster grow} made this home for the key. */
-    public boolean isGrown(KeyId key) {
-        return madeFor(key, HomeOrigin.GROW);
-    }
-
     private boolean madeFor(KeyId key, String by) {
         return keysOf(by).contains(new ChainKey(key.chainId(), key.publicKey().hex()));
     }
@@ -246,14 +235,16 @@ public final class FirstMarks {
         });
     }
 
-    private CommandException handedOver(KeyId key) {
-        return new CommandException(
+    private void requireNotInherited(KeyId key) {
+        if (!madeFor(key, HomeOrigin.RECOVER) && !madeFor(key, HomeOrigin.GROW)) {
+            return;
+        }
+        throw new CommandException(
                 MessageCode.ENROLMENT_ELSEWHERE,
                 "the key of chain " + key.chainId() + " has signed in an earlier cluster, from which "
                         + origin.orElseThrow().madeBy()
                         + " created this cluster. The mark must come from the earlier cluster, because any other"
-                        + " mark could be too low",
-                Advice.of("run ", advice(key)));
+                        + " mark could be too low", isRecovered(key) ? Advice.of("run ", advice(key)) : advice(key));
     }
 
     private CommandException sealedHere(KeyId key) {

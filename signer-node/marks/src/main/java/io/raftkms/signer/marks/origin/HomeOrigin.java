@@ -24,7 +24,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
     public static final String FILE = "origin.json";
     /** Made by {@code raftkms cluster recover}: {@code state recover} hands the keys over. */
     public static final String RECOVER = "cluster recover";
-    /** Made by {@code raftkms cluster grow}: its sealed state hands the keys over. */
+    /** Made from a single member, by a command of releases up to 0.3.1. */
     public static final String GROW = "cluster grow";
 
     private static final int FORMAT = 1;

@@ -12,11 +12,9 @@ import io.raftkms.signer.admin.api.SignerFile;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The state file that counts among those of one signer. Each cosigner of Horcrux keeps two files for a chain, and any of
@@ -61,17 +59,7 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
         SignerFile highest = Collections.max(
                 files,
                 Comparator.comparing((SignerFile file) -> file.parse().at()).thenComparing(proves::test));
-        // The file of a growth shows that the single member is sealed, also if an earlier signer's file is higher.
-        String handedOverTo = Stream.concat(Stream.of(highest), files.stream())
-                .map(SignerFile::handedOverTo)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-        return of(
-                new SignerFile(highest.path(), highest.content(), handedOverTo),
-                key,
-                handedOverTo != null
-                        || seal.filter(last -> last.at().height() == 0).isPresent());
+        return of(highest, key, seal.filter(last -> last.at().height() == 0).isPresent());
     }
 
     private static void requireOwn(SignerFile file, KeyId key, boolean proven) {

@@ -33,12 +33,7 @@ public final class Claims {
         KeyId key = intent.key();
         Optional<KeyState> state = facts.ledger().key(key);
         if (state.isEmpty()) {
-            facts.home()
-                    .get()
-                    .requireFile(
-                            key,
-                            chosen.enrolment().mark(),
-                            Optional.ofNullable(chosen.file().handedOverTo()));
+            facts.home().get().requireFile(key, chosen.enrolment().mark());
             return new Command.Enrol(key, chosen.enrolment());
         }
         if (state.get().sealed()) {

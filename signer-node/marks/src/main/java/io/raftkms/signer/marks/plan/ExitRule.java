@@ -92,9 +92,7 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
                     "the key of chain " + key.chainId()
                             + " has signed in an earlier cluster, and has no mark here yet; nothing was changed",
                     Advice.of(
-                            "Do not start another signer with its own state file. Finish the "
-                                    + (home.grown() ? "growth" : "recovery")
-                                    + " first. If no signer will use the key on this chain again: ",
+                            "Do not start another signer with its own state file. Finish the " + (home.grown() ? "growth with raftkms 0.3.1" : "recovery") + " first. If no signer will use the key on this chain again: ",
                             Remedy.run("chain remove")
                                     .with(key.chainId(), "--retire")
                                     .asOptional()));

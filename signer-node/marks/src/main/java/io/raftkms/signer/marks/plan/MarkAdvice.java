@@ -12,7 +12,6 @@ import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import java.util.List;
 import java.util.Optional;
 
@@ -122,9 +121,6 @@ final class MarkAdvice {
     static Advice afterSignature(KeyId key, Facts facts, ChainProbe.Signature found) {
         LedgerState ledger = facts.ledger();
         Optional<KeyState> state = ledger.key(key);
-        if (state.isEmpty() && facts.home().get().isGrown(key)) {
-            return afterGrowth(key);
-        }
         if (state.filter(one -> !one.sealed()).isEmpty()
                 && (ledger.hasConfirmations() || ledger.keys().isEmpty())) {
             return Advice.of(
@@ -153,22 +149,9 @@ final class MarkAdvice {
                 Remedy.run("state raise").chain(key.chainId()).with("--height", found.newest()));
     }
 
-    /** A grown cluster takes no mark without the file that the growth wrote. */
-    private static Advice afterGrowth(KeyId key) {
-        return Advice.of(
-                "give the state file of the signer that ran last, beside the file that the growth wrote: ",
-                Remedy.run("state import")
-                        .chain(key.chainId())
-                        .with(HandedOverMarks.handedOverFile(key), Placeholder.STATE_FILE),
-                ". If that file is lost, take the chain over again on the single member, and repeat the growth");
-    }
-
     /** Only the operator can know whether the vote was the key's last, so the command is optional. */
     static Advice afterVote(Intent intent, Facts facts, HeightRoundStep vote) {
         Optional<KeyState> state = facts.ledger().key(intent.key());
-        if (state.isEmpty() && facts.home().get().isGrown(intent.key())) {
-            return afterGrowth(intent.key());
-        }
         if (state.filter(one -> one.sealed() || one.lacksStateFile()).isPresent()) {
             return Advice.of(IMPORT);
         }

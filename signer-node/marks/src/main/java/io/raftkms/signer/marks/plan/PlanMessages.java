@@ -92,7 +92,7 @@ public final class PlanMessages {
             SignerFile file = planned.file().orElseThrow();
             boolean unused = intent.has(Statement.NEVER_USED_ELSEWHERE);
             return Call.toImport(new ImportRequest(
-                    id, publicKey, file.content(), false, given.mayRaise(), unused, file.handedOverTo()));
+                    id, publicKey, file.content(), false, given.mayRaise(), unused));
         }
         Enrolment enrolment =
                 command instanceof Command.Unseal unseal ? unseal.floor() : ((Command.Enrol) command).enrolment();

@@ -181,7 +181,7 @@ final class TakeOverChecks {
     }
 
     /**
-     * A pause outlives the seal, and a growth or a recovery pauses every key that was sealed. Resuming is safe while the
+     * A pause outlives the seal, and a recovery pauses every key that was sealed. Resuming is safe while the
      * key is sealed. The pause for a second signer is left to the resumption afterward, which searches the chain.
      */
     void warnOfPause(KeyState sealed) {

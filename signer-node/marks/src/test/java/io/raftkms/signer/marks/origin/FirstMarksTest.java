@@ -44,7 +44,7 @@ class FirstMarksTest {
     void homeWithoutFilesTakesAnyMark() {
         FirstMarks marks = FirstMarks.of(home);
 
-        marks.requireFile(KEY, AT, Optional.empty());
+        marks.requireFile(KEY, AT);
         marks.requireInit(KEY, new Enrolment.NewChain(1));
         assertThat(marks.advice(KEY).sentence()).endsWith("raftkms chain take-over chain-1 -c FILE");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
@@ -56,7 +56,7 @@ class FirstMarksTest {
         FirstMarks marks = FirstMarks.of(home);
 
         assertRefused(
-                () -> marks.requireFile(KEY, AT, Optional.of("new-1")), "earlier cluster", "raftkms state recover");
+                () -> marks.requireFile(KEY, AT), "earlier cluster", "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");
         assertThat(marks.advice(KEY).sentence()).contains("state recover").doesNotContain("state import", "state init");
@@ -82,14 +82,13 @@ class FirstMarksTest {
     }
 
     @Test
-    void grownHomeTakesOnlyWhatWasHandedOverToIt() throws Exception {
+    void unfinishedGrowthTakesNoMark() throws Exception {
         made(HomeOrigin.GROW);
         FirstMarks marks = FirstMarks.of(home);
 
-        assertRefused(() -> marks.requireFile(KEY, AT, Optional.empty()), "raftkms state import", " state/chain-1-");
-        assertRefused(() -> marks.requireFile(KEY, AT, Optional.of("another")), "that cluster grow wrote");
-        assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "that cluster grow wrote");
-        marks.requireFile(KEY, AT, Optional.of("new-1"));
+        assertRefused(() -> marks.requireFile(KEY, AT), "raftkms 0.3.1");
+        assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms 0.3.1");
+        marks.requireInit(NEW_CHAIN, new Enrolment.NewChain(1));
     }
 
     @Test
@@ -105,7 +104,7 @@ class FirstMarksTest {
         FirstMarks marks = FirstMarks.of(home);
 
         assertRefused(
-                () -> marks.requireFile(KEY, AT, Optional.empty()),
+                () -> marks.requireFile(KEY, AT),
                 "this member may have signed on chain ",
                 " up to height 160",
                 "state init",
@@ -127,10 +126,10 @@ class FirstMarksTest {
 
         for (byte[] export : List.of(sealed.nodeFile(ExportFormat.FILEPV, Optional.empty()), sealed.tmkms())) {
             HeightRoundStep at = StateFile.parse(export).at();
-            assertRefused(() -> marks.requireFile(KEY, at, Optional.empty()), "was handed to another signer");
+            assertRefused(() -> marks.requireFile(KEY, at), "was handed to another signer");
         }
         assertRefused(() -> marks.requireInit(KEY, floor(5000)), "was handed to another signer");
-        marks.requireFile(KEY, new HeightRoundStep(101, 0, Step.PREVOTE), Optional.empty());
+        marks.requireFile(KEY, new HeightRoundStep(101, 0, Step.PREVOTE));
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ExitRequest;
-import io.raftkms.signer.admin.api.GrowthRequest;
 import io.raftkms.signer.marks.export.FinalState;
 import java.time.Instant;
 import java.util.List;
@@ -143,44 +142,6 @@ class ExitRuleTest {
                 .isInstanceOf(Plan.Refuse.class);
         assertThat(ExitRule.withoutMark(ID, home("recovered"), ExitRequest.NOTHING))
                 .isEqualTo(new Plan.Done());
-    }
-
-    @Test
-    void aGrowthContinuesOnlyAfterItsOwnSeal() {
-        assertThat(growth(CONFIRMED, false)).isEmpty();
-        assertThat(growth(CONFIRMED.closed(), true)).isEmpty();
-        assertThat(growth(CONFIRMED.closed(), false)).contains(MessageCode.GROWTH_SEALED_BEFORE);
-        assertThat(growth(VOTED, true)).contains(MessageCode.MARK_UNCONFIRMED);
-        assertThat(growth(VOTED.closed(), true)).isEmpty();
-        assertThat(growth(KEYS.get("restored").closed(), true)).contains(MessageCode.MARK_UNCONFIRMED);
-        assertThat(growth(KEYS.get("alarm"), false)).contains(MessageCode.GROWTH_REFUSED);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"NONE, false", "WITHOUT_FILE, false", "NEXT_VOTE, false", "NEXT_BLOCK, true", "WAITING_CHAIN, true"})
-    void aGrowthMovesOnlyAMarkThatTheImportTrustsNoMore(MarkTrust trust, boolean moves) {
-        KeyState key = IMPORTED.doubted(trust, 2);
-        Optional<MessageCode> expected = moves ? Optional.empty() : Optional.of(MessageCode.MARK_UNCONFIRMED);
-
-        assertThat(growth(key, false)).isEqualTo(expected);
-        assertThat(growth(key.closed(), true)).isEqualTo(expected);
-        assertThat(growth(key.confirmed(12), false)).isEmpty();
-    }
-
-    @Test
-    void aGrowthBeforeTheFirstBlockNeedsTheTrustOfANewChain() {
-        KeyState key = KeyState.enrolled(ID, new Enrolment.NewChain(1));
-
-        assertThat(growth(key.doubted(MarkTrust.WAITING_CHAIN, 1), false)).isEmpty();
-        assertThat(growth(key.doubted(MarkTrust.NEXT_BLOCK, 1), false)).contains(MessageCode.MARK_UNCONFIRMED);
-    }
-
-    private static Optional<MessageCode> growth(KeyState key, boolean begun) {
-        GrowthRequest request = new GrowthRequest(
-                List.of(new GrowthRequest.Key(ID.chainId(), ID.publicKey().hex(), begun)), false);
-        return GrowthRule.plan(key, ExitRule.Home.ORDINARY, true, request) instanceof Plan.Refuse refused
-                ? Optional.of(refused.code())
-                : Optional.empty();
     }
 
     private static String outcome(ExitRule rule) {

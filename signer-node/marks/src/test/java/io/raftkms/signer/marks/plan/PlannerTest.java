@@ -1106,6 +1106,6 @@ class PlannerTest {
 
     private static Claim.FromFiles file(long height) {
         byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
-        return new Claim.FromFiles(List.of(new SignerFile("state.json", content, null)), true);
+        return new Claim.FromFiles(List.of(new SignerFile("state.json", content)), true);
     }
 }

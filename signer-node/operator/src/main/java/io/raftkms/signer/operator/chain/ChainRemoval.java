@@ -10,7 +10,6 @@ import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.admin.report.KeyTable;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationLocation;
@@ -224,9 +223,14 @@ public record ChainRemoval(
     private ExportFile file(ExitReport exit) {
         Path file = out != null
                 ? out
-                : Path.of(HandedOverMarks.stateFile(id, exit.publicKey().substring(0, 8)) + "-height-"
+                : Path.of(stateFileStem(id, exit.publicKey()) + "-height-"
                         + exit.state().height() + "-final-" + format + ".json");
         return new ExportFile(
                 run.environment().path(file), ExportFormat.named(format).orElseThrow());
+    }
+
+    /** The beginning of the name of a key's state file. */
+    static String stateFileStem(String chainId, String publicKey) {
+        return chainId.replaceAll("[^A-Za-z0-9_.-]", "_") + "-" + publicKey.substring(0, 8);
     }
 }

@@ -17,7 +17,6 @@ import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.RenameReport;
 import io.raftkms.signer.admin.api.RenameRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +107,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
 
     /** A takeover needs new blocks or a file above the seal, and a chain that waits for this validator gives neither. */
     private Advice wayBack(KeyReport key) {
-        String file = HandedOverMarks.stateFile(newId, key.publicKey().substring(0, 8)) + "-height-"
+        String file = ChainRemoval.stateFileStem(newId, key.publicKey()) + "-height-"
                 + key.mark().height() + "-sealed.json";
         return Advice.of(
                 "If no other signer has used the key on " + newId

@@ -185,7 +185,7 @@ public final class ChainRotation {
     /** Gives the key of the pending rotation to the members that lack it. */
     private Result proceed(List<KeyReport> ledger, Consumer<Remedy> notReturned) {
         ChainDefinition after = chain.rotated().orElseThrow();
-        // A recovery or a growth brings a pending rotation along, and the new key may be the only one that is left.
+        // A recovery brings a pending rotation along, and the new key may be the only one that is left.
         Optional<Remedy> enrolment = InheritedMark.command(known.home(), chain)
                 .filter(command -> KeyHolders.find(ledger, chain.key()).isEmpty());
         if (enrolment.isEmpty()) {

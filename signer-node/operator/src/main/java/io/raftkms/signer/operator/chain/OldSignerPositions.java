@@ -46,7 +46,7 @@ final class OldSignerPositions {
                 return SignedHeights.in(file.getParent()).passed(key).map(at -> ShownPosition.of(at, file));
             }
             Optional<ShownPosition> position = ShownPosition.in(
-                    new SignerFile(file.toString(), in.readNBytes(FileKind.STATE.maxBytes() + 1), null), key);
+                    new SignerFile(file.toString(), in.readNBytes(FileKind.STATE.maxBytes() + 1)), key);
             if (position.isEmpty()) {
                 run.say("warning: " + file + " is damaged, or of another key, so it cannot bound the key's mark");
             }

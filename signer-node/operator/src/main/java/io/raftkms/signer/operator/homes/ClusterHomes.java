@@ -2,22 +2,17 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.Identity;
-import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.files.SoftsignKey;
-import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.HomePath;
 import io.raftkms.signer.marks.origin.HomeOrigin;
-import io.raftkms.signer.operator.homes.NewConfiguration.Derived;
 import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
 import io.raftkms.signer.operator.homes.NoiseIdentities.SharedKeys;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -25,7 +20,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,8 +32,6 @@ public final class ClusterHomes {
 
     /** Name of the relay's home, next to those of the members. */
     public static final String RELAY_DIRECTORY = "relay";
-
-    private static final int MAX_KEY_FILE = 64 * 1024;
 
     private final Clock clock;
     private final SecureRandom random;
@@ -101,13 +93,6 @@ public final class ClusterHomes {
             return new MemberSettings.Member(id, host, raftPort, peerPort, listener);
         }
     }
-
-    /**
-     * An additional file that is written next to the homes, in the same step.
-     *
-     * @param content computes the file's content from the fingerprint of the CA's certificate
-     */
-    public record ExtraFile(String name, Function<String, byte[]> content) {}
 
     /** Writes the configuration and the keys of one home. */
     private interface Contents {
@@ -188,8 +173,8 @@ public final class ClusterHomes {
             Path directory,
             Contents key)
             throws IOException {
-        SharedKeys shared = new SharedKeys(Optional.empty(), random);
-        return write(plan, origin, Optional.empty(), directory, (member, home) -> {
+        SharedKeys shared = new SharedKeys(random);
+        return write(plan, origin, directory, (member, home) -> {
             NewFiles.writeReadable(
                     home.resolve(HomeLayout.CONFIGURATION), NewConfiguration.forNewCluster(plan, member, format));
             if (member.id().isWitness()) {
@@ -205,73 +190,10 @@ public final class ClusterHomes {
         });
     }
 
-    /**
-     * Writes the homes of a cluster that takes over keys, chains and validator nodes from a cluster of one.
-     *
-     * @param like configuration of the cluster of one, whose consensus keys are copied
-     * @param validators maps addresses of validator nodes to those under which the new members reach them
-     * @param origin says in each home where the keys come from
-     * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
-     */
-    public void grow(
-            ClusterPlan plan,
-            Configuration like,
-            Map<String, String> validators,
-            HomeOrigin origin,
-            ExtraFile beside,
-            Path directory)
-            throws IOException {
-        SharedKeys shared = new SharedKeys(Optional.of(like.home()), random);
-        write(plan, Optional.of(origin), Optional.of(beside), directory, (member, home) -> {
-            Derived made = grown(plan, like, validators, member);
-            NewFiles.writeReadable(home.resolve(HomeLayout.CONFIGURATION), made.text());
-            made.writeConnectionKeys(home, random);
-            for (Path key : made.sharedKeys()) {
-                shared.write(key, home);
-            }
-            for (Path key : made.keys()) {
-                if (!key.isAbsolute()) {
-                    NewFiles.createDirectory(home.resolve(key).getParent());
-                    try (InputStream in = Files.newInputStream(like.home().resolve(key))) {
-                        NewFiles.writeKey(home.resolve(key), in.readNBytes(MAX_KEY_FILE));
-                    }
-                }
-            }
-        });
-    }
-
-    /** The configuration of the first grown member, so that it can be checked before anything is written. */
-    public static Configuration configuration(ClusterPlan plan, Configuration like, Map<String, String> validators)
-            throws IOException {
-        return grown(plan, like, validators, plan.firstWithKeys()).configuration();
-    }
-
-    /** Keys that {@link #grow} does not copy, because the configuration names them by absolute paths on the host. */
-    public static List<Path> keysOutsideHome(ClusterPlan plan, Configuration like) throws IOException {
-        return grown(plan, like, Map.of(), plan.firstWithKeys()).keysOutsideHome();
-    }
-
-    private static Derived grown(ClusterPlan plan, Configuration like, Map<String, String> validators, MemberPlan self)
-            throws IOException {
-        String template = SavedFile.text(like.file());
-        for (Map.Entry<String, String> other : validators.entrySet()) {
-            template = template.replace('"' + other.getKey() + '"', '"' + other.getValue() + '"');
-        }
-        return NewConfiguration.basedOn(
-                like,
-                template,
-                "created by `" + Remedy.named("cluster grow") + "`",
-                plan.clusterId(),
-                plan.members().stream().map(member -> member.settings(false)).toList(),
-                plan.sites(),
-                false,
-                self);
-    }
-
     private String write(
             ClusterPlan plan,
             Optional<HomeOrigin> origin,
-            Optional<ExtraFile> beside,
+            
             Path directory,
             Contents contents)
             throws IOException {
@@ -310,11 +232,6 @@ public final class ClusterHomes {
                         plan.relayPlan().get(),
                         random,
                         staged.path().resolve(RELAY_DIRECTORY));
-            }
-            if (beside.isPresent()) {
-                NewFiles.writeSecret(
-                        staged.path().resolve(beside.get().name()),
-                        beside.get().content().apply(fingerprint));
             }
             for (Map.Entry<Path, byte[]> file : further.entrySet()) {
                 Path target = staged.path().resolve(file.getKey());

@@ -104,8 +104,4 @@ public record ClusterPlan(
         members.forEach(member -> member.site().ifPresent(site -> sites.put(member.id(), site)));
         return sites;
     }
-
-    MemberPlan firstWithKeys() {
-        return withKeys().get(0);
-    }
 }

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The raftkms.toml of a new home. All paths in it are relative, or as another member has them, so that the home can be
@@ -346,16 +345,6 @@ public final class NewConfiguration {
         List<Path> shares() {
             return configuration.shareFiles().stream()
                     .map(share -> relative(share.path()))
-                    .distinct()
-                    .toList();
-        }
-
-        /** Paths of keys outside the home: of consensus keys, and of those for connections to validator nodes. */
-        List<Path> keysOutsideHome() {
-            return Stream.concat(
-                            keys().stream(),
-                            configuration.identityFiles().stream().map(Derived::relative))
-                    .filter(Path::isAbsolute)
                     .distinct()
                     .toList();
         }

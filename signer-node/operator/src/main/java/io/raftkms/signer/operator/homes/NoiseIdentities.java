@@ -116,9 +116,7 @@ public final class NoiseIdentities {
         private final List<Path> homes = new ArrayList<>();
         private final SecureRandom random;
 
-        /** @param oldHome of the member that the cluster replaces; the nodes admit its keys already */
-        SharedKeys(Optional<Path> oldHome, SecureRandom random) {
-            oldHome.ifPresent(homes::add);
+        SharedKeys(SecureRandom random) {
             this.random = random;
         }
 

@@ -8,26 +8,18 @@ import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
-import io.raftkms.signer.operator.growth.Handover;
-import io.raftkms.signer.operator.growth.HandoverKeys;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** A state file that a command was given, as it was read. Its methods fail with {@link CommandException}. */
 @NullMarked
 record GivenStateFile(Path path, byte[] content) {
     private static final int MAX_FILE = FileKind.STATE.maxBytes();
-
-    /** The record of the growth that has handed this file over, if there is one. */
-    Optional<HandoverKeys> handover() {
-        return Handover.containing(path, content);
-    }
 
     HeightRoundStep at() {
         return parse().at();

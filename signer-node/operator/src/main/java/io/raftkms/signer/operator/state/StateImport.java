@@ -18,7 +18,6 @@ import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
-import io.raftkms.signer.operator.growth.HandoverKeys;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the planner has chosen. */
 public final class StateImport {
@@ -72,39 +70,17 @@ public final class StateImport {
     }
 
     /**
-     * The options of {@code state import}.
+     * Imports the files.
      *
-     * @param publicKey null for the only key of the chain
      * @param nodes for the leader to confirm the mark with; empty if it is not to be confirmed now
      */
-    public record Request(String publicKey, boolean dryRun, RpcAddresses nodes) {}
-
-    /**
-     * Imports the files, after it has defined the chains that {@code cluster grow} handed over with them.
-     *
-     * @param planFor the request to the planner for a public key
-     */
     public EnrolmentReport run(
-            MemberConnection connection,
-            Request request,
-            Function<String, PlanRequest> planFor,
-            Remedy command,
-            Consumer<String> say) {
-        Optional<String> pending = Optional.empty();
-        if (request.dryRun()) {
-            pending = InheritedChains.pendingKey(connection, highest, chainId)
-                    .filter(hex -> request.publicKey() == null || hex.equalsIgnoreCase(request.publicKey()));
-        } else {
-            InheritedChains.ofGrowth(connection, highest, environment.clock(), say);
-        }
-        if (pending.isEmpty()) {
-            MarkChange.requireChain(connection.configuration(), chainId);
-        }
+            MemberConnection connection, PlanRequest request, RpcAddresses nodes, Remedy command, Consumer<String> say) {
+        MarkChange.requireChain(connection.configuration(), chainId);
         MarkChange change = new MarkChange(connection, command, say).from(this);
-        EnrolmentReport imported =
-                change.run(planFor.apply(pending.orElse(request.publicKey())).dryRunIf(request.dryRun()));
-        if (!request.dryRun() && !request.nodes().isEmpty()) {
-            change.offerNodes(imported, request.nodes());
+        EnrolmentReport imported = change.run(request);
+        if (!request.dryRun() && !nodes.isEmpty()) {
+            change.offerNodes(imported, nodes);
         }
         return imported;
     }
@@ -115,8 +91,7 @@ public final class StateImport {
                 files.stream()
                         .map(file -> new SignerFile(
                                 file.path().toString(),
-                                file.content(),
-                                file.handover().map(HandoverKeys::clusterId).orElse(null)))
+                                file.content()))
                         .toList(),
                 mayRaise);
     }
@@ -127,10 +102,6 @@ public final class StateImport {
                 .filter(one -> one.path().toString().equals(plan.file()))
                 .findFirst()
                 .orElseThrow();
-        if (!plan.result().already()) {
-            file.handover()
-                    .ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
-        }
         Optional<Duration> age = age(file.content());
         description = Optional.of(described(file));
         return age.filter(time -> time.compareTo(OLD) > 0)

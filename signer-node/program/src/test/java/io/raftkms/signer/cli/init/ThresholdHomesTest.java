@@ -219,15 +219,4 @@ class ThresholdHomesTest {
         assertThat(scene.fails(12, CHECK)).contains("RK-1212", "found a share file");
         assertThat(scene.fails(12, "config check @/c/b/raftkms.toml")).contains("RK-1212", "found a whole key");
     }
-
-    @Test
-    void growCopiesNoShare() {
-        scene.works(SPLIT);
-
-        assertThat(scene.fails(
-                        22,
-                        "cluster grow --member x=127.0.0.1:1 --member y=127.0.0.1:3 --member z=127.0.0.1:5 --out @/g"
-                                + " -c @/c/a/raftkms.toml"))
-                .contains("a share is never copied");
-    }
 }

@@ -72,7 +72,6 @@ class OddInputTest {
             "cluster cert trust -c HOME/raftkms.toml",
             "cluster drain -c HOME/raftkms.toml",
             "cluster finalize-upgrade -c HOME/raftkms.toml",
-            "cluster grow --member a=127.0.0.1:1 --member b=127.0.0.1:3 --member c=127.0.0.1:5 --out NEW -c HOME/raftkms.toml",
             "cluster init --chain-id chain-1 --member a=127.0.0.1 --validator tcp://127.0.0.1:1 --out NEW",
             "cluster invite d=127.0.0.1:11930 --ca CLUSTER/ca",
             "cluster recover --from HOME/data --margin 9 --chain-id chain-1 --member a=127.0.0.1 --validator tcp://127.0.0.1:1"

@@ -14,7 +14,6 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.DefineChainRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.marks.origin.SignedHeights;
@@ -201,18 +200,6 @@ class ChainExitTest {
         assertThat(other.get()).contains("twice.json");
         assertThat(written("final.json").at()).isEqualTo(at(3));
         assertThat(written("twice.json").at()).isEqualTo(at(3));
-    }
-
-    @Test
-    void aGrowthFinishesAfterAnyLostReply() throws Exception {
-        signAsAdopted();
-
-        loseEveryReplyInTurn(
-                "cluster grow --yes --out new --member x=127.0.0.1:7001,http=7003 --member y=127.0.0.1:7004,http=7006 --member z=127.0.0.1:7007,http=7009");
-
-        assertThat(written("new/" + HandedOverMarks.handedOverFile(scene.key().key()))
-                        .at())
-                .isEqualTo(at(3));
     }
 
     private void loseEveryReplyInTurn(String line) throws IOException {

@@ -5,10 +5,8 @@ import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.cluster.FreePorts;
-import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -38,7 +36,6 @@ import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.simulator.SimulatedValidator.SigningOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -48,7 +45,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -60,7 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code chain take-over}, {@code remove} and {@code rename} with real members, and what recovery and growth keep of them. */
+/** {@code chain take-over}, {@code remove} and {@code rename} with real members, and what a recovery keeps of them. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("long")
 class ChainMovesTest {
@@ -293,92 +289,6 @@ class ChainMovesTest {
                 .containsExactly("prepared");
     }
 
-    @Test
-    void growthKeepsDefinitionsSealsAndPushedKeys() throws Exception {
-        List<ChainDefinition> before = renamedRemovedAndRotated();
-        DurableFiles.create(
-                directory.resolve("m/a/secrets/pushed.pass"), "a long passphrase".getBytes(StandardCharsets.UTF_8));
-        scene.edit(text -> text + "\n[pushed_keys]\npassphrase_file = \"secrets/pushed.pass\"\n");
-        String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z"))
-                .out();
-        scene.stop("a");
-        assertThat(directory.resolve("new/z/secrets/pushed.pass")).hasContent("a long passphrase");
-        assertThat(Files.readString(directory.resolve("new/z/origin.json")))
-                .contains("\"gone\"")
-                .doesNotContain("\"prepared\"");
-        // The keys of this test are plain.
-        for (String name : List.of("x", "y", "z")) {
-            Path file = directory.resolve("new/" + name + "/raftkms.toml");
-            Files.writeString(file, Files.readString(file).replace("passphrase_file = ", "# "));
-        }
-        startSuccessors("x", "y", "z");
-
-        runImports(steps);
-
-        soon().untilAsserted(() -> assertThat(states("new/z"))
-                .containsExactly("aged enrolled", "aged sealed", CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
-        soon().untilAsserted(() -> assertThat(definitions("new/y").chains()).isEqualTo(before));
-        scene.works("chain take-over prepared --new-chain --no-wait -c new/y/raftkms.toml");
-        soon().untilAsserted(() -> assertThat(
-                        scene.run("cluster status -c new/z/raftkms.toml").out())
-                .contains("rotation pending")
-                .doesNotContain("missing or unusable"));
-    }
-
-    @Test
-    void aRepeatedImportSendsTheSealThatAnInterruptedOneDidNotReach() throws Exception {
-        signing();
-        KeyId sealed = scene.key().key();
-        HeightRoundStep floor = HeightRoundStep.endOf(scene.key().mark().height());
-        works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
-        String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z"))
-                .out();
-        scene.stop("a");
-        startSuccessors("x", "y", "z");
-        // An inherited key is first enrolled as paused, and then sealed.
-        for (Command done : List.of(
-                new Command.FinalizeUpgrade(KnownVersions.newest()),
-                new Command.Enrol(sealed, new Enrolment.Floor(floor, Optional.empty()), true, false))) {
-            soon().until(() -> successors.stream()
-                    .filter(one -> one.member().leadership().ready())
-                    .anyMatch(one -> one.member().submit(done).join() instanceof Submission.Applied));
-        }
-        soon().until(() -> states("new/y").equals(List.of(CHAIN + " paused")));
-
-        runImports(steps);
-
-        soon().untilAsserted(() -> assertThat(states("new/y")).containsExactly(CHAIN + " sealed", "chain-2 enrolled"));
-    }
-
-    @Test
-    void aChainThatIsAddedToAGrownClusterNeedsTheHandedOverState() throws Exception {
-        signing();
-        works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
-        works("a", "cluster grow --yes --out new" + members("x", "y", "z"));
-        scene.stop("a");
-        startSuccessors("x", "y", "z");
-        String onX = " -c " + directory.resolve("new/x/raftkms.toml");
-
-        String added = scene.works("chain add chain-2 --key key --validator tcp://127.0.0.1:1 --yes" + onX);
-
-        assertThat(added).doesNotContain("take-over");
-        soon().untilAsserted(() -> assertRefused(
-                scene.run("state init --chain-id chain-2 --new-chain" + onX), "raftkms state import" + onX));
-        scene.works(added.substring(added.indexOf("state import"))
-                        .lines()
-                        .findFirst()
-                        .orElseThrow() + " --old-signer-stopped");
-        soon().untilAsserted(() -> assertThat(states("new/x")).contains("chain-2 enrolled"));
-    }
-
-    /** Runs the imports that {@code cluster grow} has printed. */
-    private void runImports(String steps) {
-        steps.lines()
-                .filter(line -> line.contains("raftkms state import"))
-                .forEach(line ->
-                        scene.works(line.replace("raftkms state", "state").replace(" state/", " new/state/")));
-    }
-
     /**
      * A renamed chain, one that was removed after its enrolment, one that was removed before, a prepared one, and one with a
      * finished and a pending rotation.
@@ -394,7 +304,7 @@ class ChainMovesTest {
         definePushed("prepared");
         definePushed("aged");
         works("a", "chain take-over aged --new-chain --no-wait");
-        // Its id sorts first. A growth moves only a confirmed mark.
+        // Its id sorts first.
         KeyState first = scene.key();
         scene.commit(new Command.Confirm(first.key(), first.awaitsConfirmation().orElseThrow(), 5));
         KeyId second = beginRotation("aged");

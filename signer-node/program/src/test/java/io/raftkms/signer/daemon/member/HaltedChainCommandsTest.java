@@ -405,25 +405,6 @@ class HaltedChainCommandsTest {
     }
 
     @Test
-    void aGrowthIsRefusedBeforeAnythingIsWrittenOrSealed() {
-        run(0, "state init --height 20");
-        assertThat(members.member(name)
-                        .member()
-                        .submit(new Command.Distrust(members.key()))
-                        .join())
-                .isInstanceOf(Submission.Applied.class);
-
-        assertThat(runAsIs(
-                        22,
-                        "cluster grow --yes --member x=10.0.0.1 --member y=10.0.0.2 --member z=10.0.0.3 --out new"
-                                + " --validator tcp://127.0.0.1:1=tcp://10.0.0.9:26658"))
-                .contains("RK-2519");
-
-        assertThat(state().sealed()).isFalse();
-        assertThat(directory.resolve("new")).doesNotExist();
-    }
-
-    @Test
     void theSameConfigurationMayBeNamedTwiceButNoOther() {
         runAsIs(
                 0,

@@ -1,2 +1,0 @@
-/** {@code raftkms cluster grow}. */
-package io.raftkms.signer.cli.growth;
