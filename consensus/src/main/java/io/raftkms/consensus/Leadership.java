@@ -8,8 +8,8 @@ import java.util.Optional;
  * @param role this member's own role
  * @param leader the leader, which may be this member itself; empty if none is known
  * @param term Raft term
- * @param ready true on a leader that accepts commands (it has applied its first entry, is not stepping down, and has
- *     replayed every entry that it had applied before it restarted)
+ * @param ready true on a leader that accepts commands (it has applied its first entry, is not stepping down, has
+ *     replayed every entry that it had applied before it restarted, and has migrated the log)
  */
 public record Leadership(RaftRole role, Optional<MemberId> leader, long term, boolean ready) {
     @Override

@@ -84,8 +84,9 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
             if (calm && seed % 2 == 0 && sickly.nextBoolean()) {
                 mishap = SICKNESSES.get(sickly.nextInt(SICKNESSES.size()));
             }
-            List<Operation> variants =
-                    operation.variants().stream().filter(one -> one.fits(layout)).toList();
+            List<Operation> variants = operation.variants().stream()
+                    .filter(one -> one.fits(layout))
+                    .toList();
             Operation variant = seed % 2 == 0 ? variants.get(varied.nextInt(variants.size())) : operation;
             steps.addAll(twists.around(
                     new Step(variant, operation.isOnChain() ? chain : "", mishap, random.nextInt(PICKS)),

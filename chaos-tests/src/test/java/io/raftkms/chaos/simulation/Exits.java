@@ -1,6 +1,5 @@
 package io.raftkms.chaos.simulation;
 
-import io.raftkms.signer.marks.origin.FirstMarks;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
@@ -11,6 +10,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.FinalState;
+import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.ExitRule;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.RecoveryRule;
@@ -73,13 +73,15 @@ record Exits(World world, Operator operator) {
     /** Makes the cluster one that an earlier release has grown from a single member with a confirmed mark. */
     boolean grow() {
         Leader old = world.leader;
-        if (!old.is(key -> key.doubt().isEmpty() && key.pause().isEmpty() && key.mark().height() > 0)) {
+        if (!old.is(key ->
+                key.doubt().isEmpty() && key.pause().isEmpty() && key.mark().height() > 0)) {
             return false;
         }
         Plan end = operator.submissions.run(
                 "growth",
                 false,
-                repeated -> new ExitRule(old.state().orElseThrow(), old.home(), ExitRequest.FILE, List.of(), false).plan());
+                repeated ->
+                        new ExitRule(old.state().orElseThrow(), old.home(), ExitRequest.FILE, List.of(), false).plan());
         if (!(end instanceof Plan.Done)) {
             return false;
         }

@@ -5,7 +5,6 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.LedgerStateMachine;
@@ -107,12 +106,10 @@ final class InProcessSubmission {
      */
     CompletableFuture<Submission> submit(Command command) {
         int now = stateMachine.ledger().version();
-        // This happens only for a key of a newer type, which cannot be enrolled in a ledger of an older version.
+        // Until an upgrade is finalized, members of the previous release must be able to read every entry.
         if (now < command.firstVersion()) {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
-                    "the key is not enrolled; run " + Remedy.named("status") + " to see how to enroll the key",
-                    Optional.empty(),
-                    true));
+                    "the command needs log version " + command.firstVersion(), Optional.empty(), true));
         }
         boolean forSignature = command instanceof Command.Reserve || command instanceof Command.Guess;
         return submit(CommandCodec.encode(new Entry(now, command)), forSignature);

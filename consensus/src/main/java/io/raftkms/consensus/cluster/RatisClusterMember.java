@@ -35,6 +35,7 @@ import io.raftkms.consensus.ratis.Roster;
 import io.raftkms.consensus.ratis.SerialFilter;
 import io.raftkms.consensus.ratis.StoredMarks;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.MemberStore;
 import io.raftkms.consensus.storage.PeersFile;
@@ -80,6 +81,8 @@ public final class RatisClusterMember implements ClusterMember {
     private static final Logger LOG = LoggerFactory.getLogger(RatisClusterMember.class);
     private static final Submission.NoOutcome NOT_RUNNING =
             new Submission.NoOutcome("this member is waiting for hello from other members", Optional.empty(), true);
+    private static final Submission.NoOutcome NOT_MIGRATED = new Submission.NoOutcome(
+            "no leader has migrated the log to the current version yet", Optional.empty(), true);
     /** These threads handle calls from other members and complete futures; none of that blocks. */
     private static final int CALL_THREADS = 2;
 
@@ -131,6 +134,7 @@ public final class RatisClusterMember implements ClusterMember {
      *     start of this member is still running
      * @param submitTimeout the time after which a submission's outcome is considered unknown
      * @param observer is notified of applied entries
+     * @param oldestVersion the log version to which a leader migrates; see {@link LogMigration}
      */
     record Options(
             Clock clock,
@@ -139,7 +143,8 @@ public final class RatisClusterMember implements ClusterMember {
             Duration helloPatience,
             Duration submitTimeout,
             RatisTuning tuning,
-            AppliedObserver observer) {}
+            AppliedObserver observer,
+            int oldestVersion) {}
 
     /**
      * Checks the member's files and starts it: the peer port, the hello to the others, then Raft. In a single-member
@@ -163,7 +168,8 @@ public final class RatisClusterMember implements ClusterMember {
                 Duration.ofSeconds(30),
                 settings.timeouts().budget().leaderless(),
                 RatisTuning.PRODUCTION,
-                observer);
+                observer,
+                KnownVersions.oldestWritten());
         return start(settings, handler, failStop, production);
     }
 
@@ -426,7 +432,9 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     private CompletableFuture<Submission> submitNow(Command command) {
-        return raft().map(running -> running.submission.submit(command))
+        return raft().map(running -> running.migration.isDue()
+                        ? CompletableFuture.<Submission>completedFuture(NOT_MIGRATED)
+                        : running.submission.submit(command))
                 .orElseGet(() -> CompletableFuture.completedFuture(NOT_RUNNING));
     }
 

@@ -30,6 +30,11 @@ public final class KnownVersions {
         return 5;
     }
 
+    /** The version to which a leader migrates an earlier ledger before it accepts commands. */
+    public static int oldestWritten() {
+        return 5;
+    }
+
     /** The first version whose entries and ledgers can hold keys of this type. */
     public static int firstWith(KeyType type) {
         return switch (type) {
@@ -76,11 +81,6 @@ public final class KnownVersions {
 
     /** The first version that recognizes a lagging node while a mark is unconfirmed; see {@link MarkTrust#NEXT_VOTE}. */
     public static int firstWithLaggingNodes() {
-        return 5;
-    }
-
-    /** The first version in which the host name of a defined RPC address can have an underscore. */
-    public static int firstWithUnderscoresInRpc() {
         return 5;
     }
 

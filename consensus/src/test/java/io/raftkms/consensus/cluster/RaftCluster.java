@@ -58,6 +58,9 @@ public final class RaftCluster implements AutoCloseable {
     /** The clock with which members started later measure how long ago another one was heard. */
     public LongSupplier nanoTime = System::nanoTime;
 
+    /** The log version to which members started later migrate. At version 1, a key signs without any confirmation. */
+    public int oldestVersion = 1;
+
     public final TestAuthority authority = new TestAuthority("test CA");
     public final Map<MemberId, EchoHandler> handlers = new LinkedHashMap<>();
     public final Map<MemberId, RecordedFailStop> faults = new LinkedHashMap<>();
@@ -195,7 +198,8 @@ public final class RaftCluster implements AutoCloseable {
                 HELLO_PATIENCE,
                 SUBMIT_TIMEOUT,
                 tuning,
-                AppliedObserver.NONE);
+                AppliedObserver.NONE,
+                oldestVersion);
     }
 
     public RatisClusterMember start(MemberId id) {
@@ -247,7 +251,8 @@ public final class RaftCluster implements AutoCloseable {
                 HELLO_PATIENCE,
                 SUBMIT_TIMEOUT,
                 ownTuning,
-                AppliedObserver.NONE);
+                AppliedObserver.NONE,
+                oldestVersion);
         try {
             running.put(id, RatisClusterMember.start(own, handlers.get(id), faults.get(id), options));
         } catch (MemberFaultException e) {

@@ -122,7 +122,8 @@ class StartFaultsTest extends OwnCluster {
                 usual.helloPatience(),
                 usual.submitTimeout(),
                 usual.tuning(),
-                usual.observer());
+                usual.observer(),
+                usual.oldestVersion());
 
         try (RatisClusterMember member = RatisClusterMember.start(
                 cluster.settings(self), new EchoHandler(), cluster.faults.get(self), options)) {

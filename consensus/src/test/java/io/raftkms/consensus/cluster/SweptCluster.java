@@ -245,7 +245,8 @@ final class SweptCluster {
                     PATIENCE,
                     Duration.ofSeconds(2),
                     tuning,
-                    observer);
+                    observer,
+                    /* oldestVersion= */ 1);
             running.put(
                     name,
                     new SweptMember.Complete(RatisClusterMember.start(

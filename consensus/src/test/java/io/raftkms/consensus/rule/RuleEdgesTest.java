@@ -87,9 +87,10 @@ class RuleEdgesTest {
         assertThatThrownBy(() -> sealed.lowered(forgetting)).isInstanceOf(IllegalArgumentException.class);
     }
 
+    /** A leader migrates without asking, so a higher version would end the members of the previous release. */
     @Test
-    void underscoresInRpcHostsNeedVersionFive() {
-        assertThat(KnownVersions.firstWithUnderscoresInRpc()).isEqualTo(5);
+    void migrationStopsAtVersionFive() {
+        assertThat(KnownVersions.oldestWritten()).isEqualTo(5);
     }
 
     @Test

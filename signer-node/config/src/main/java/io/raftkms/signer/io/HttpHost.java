@@ -30,7 +30,7 @@ public record HttpHost(String name, int port) {
     }
 
     /** Whether the host name has an underscore. */
-    public static boolean hasUnderscore(URI address) {
+    private static boolean hasUnderscore(URI address) {
         return underscored(address).isPresent();
     }
 

@@ -8,9 +8,8 @@ import java.util.Optional;
  *
  * @param chains ordered by id
  * @param relays ordered by name
- * @param upgradeDue whether the log is too old for definitions and has no key yet, so that a command may upgrade it
  */
-public record DefinitionsReport(List<ChainDefinition> chains, List<RelayDefinition> relays, boolean upgradeDue) {
+public record DefinitionsReport(List<ChainDefinition> chains, List<RelayDefinition> relays) {
     public Optional<ChainDefinition> chain(String id) {
         return chains.stream().filter(chain -> chain.id().equals(id)).findFirst();
     }

@@ -234,10 +234,6 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<UpgradeRequest, UpgradeReport> FINALIZE_UPGRADE =
             command("/v1/group/finalize-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.ANY_MEMBER);
 
-    /** Upgrades a ledger without keys for its first definition. */
-    public static final AdminRoute<UpgradeRequest, UpgradeReport> FIRST_UPGRADE =
-            command("/v1/group/first-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.VOTERS_WITH_KEYS);
-
     public static final AdminRoute<Void, DefinitionsReport> DEFINITIONS =
             report("/v1/definitions", DefinitionsReport.class, Served.SOCKET);
 
@@ -338,7 +334,6 @@ public record AdminRoute<Q, R>(
             REMOVE_MEMBER,
             CHECK_REMOVAL,
             FINALIZE_UPGRADE,
-            FIRST_UPGRADE,
             DEFINITIONS,
             FILE_CHAINS,
             MISSED,

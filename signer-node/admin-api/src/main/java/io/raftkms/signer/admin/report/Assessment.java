@@ -219,14 +219,8 @@ public final class Assessment {
                 : Optional.of(ChainSummary.ofNone(report));
     }
 
-    /**
-     * Released scripts go on with an upgrade only while the first line is READY. So a mismatch under which votes are signed
-     * changes that line only once the upgrade is finalized.
-     */
     private boolean isReady(ChainStatus chain) {
-        return chain.canSign()
-                && (chain.chainState() != ChainState.NETWORK_MISMATCH
-                        || !report.ofLeader().confirmations());
+        return chain.canSign() && chain.chainState() != ChainState.NETWORK_MISMATCH;
     }
 
     /**

@@ -49,8 +49,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     Problem why() {
         if (!isRecoveryUnfinished() && growing().isPresent()) {
             return ChainState.NOT_ENROLLED.seen(
-                    "chain " + chain.id() + " has not been imported since the growth",
-                    NextStep.finishGrowth());
+                    "chain " + chain.id() + " has not been imported since the growth", NextStep.finishGrowth());
         }
         return ChainState.NOT_ENROLLED.seen(
                 "chain " + chain.id() + " has not returned since the recovery", NextStep.recover(chain.id()));

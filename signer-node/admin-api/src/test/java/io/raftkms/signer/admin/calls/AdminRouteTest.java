@@ -48,7 +48,6 @@ class AdminRouteTest {
                 POST /v1/group/remove RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
                 POST /v1/group/check-removal RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
                 POST /v1/group/finalize-upgrade UpgradeRequest UpgradeReport SOCKET ANY_MEMBER
-                POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
                 GET /v1/chains/in-files Void FileChainsReport SOCKET NOBODY
                 POST /v1/chains/missed MissedRequest MissedReport SOCKET NOBODY

@@ -80,7 +80,8 @@ class UnfinishedProceduresTest {
             cluster.defined = defined;
             assertThat(cluster.verdict()).isEqualTo(Verdict.DOWN);
             assertThat(cluster.steps()).isEmpty();
-assertThat(cluster.report().verdict().next()).contains("raftkms 0.3.1");
+            assertThat(cluster.report().overview().problems())
+                    .anyMatch(problem -> problem.next().contains("raftkms 0.3.1"));
             assertThat(cluster.report().assessment().unfinishedRecoveries()).isEmpty();
         }
         cluster.removed = true;

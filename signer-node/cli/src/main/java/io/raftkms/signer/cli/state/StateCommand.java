@@ -2,9 +2,11 @@ package io.raftkms.signer.cli.state;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -15,6 +17,7 @@ import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
@@ -182,10 +185,11 @@ public final class StateCommand extends CommandGroup {
         @Override
         protected EnrolmentReport ask(MemberConnection connection) {
             EnrolRequest given = request();
-            PlanRequest.Wanted wanted = start.newChain != null
-                    ? PlanRequest.Wanted.newChain(given.initialHeight())
-                    : PlanRequest.Wanted.firstMark(
-                            Arguments.usage(() -> Arguments.position(given.height(), given.round(), given.step())));
+            Enrolment first = Arguments.usage(() -> start.newChain != null
+                    ? new Enrolment.NewChain(given.initialHeight())
+                    : new Enrolment.Floor(
+                            Arguments.position(given.height(), given.round(), given.step()), Optional.empty()));
+            Wanted wanted = Wanted.of(new Claim.FirstMark(first));
             Remedy same = Remedy.run("state init")
                     .with(key.words())
                     .withIf(start.newChain != null, "--new-chain", "--initial-height", given.initialHeight())

@@ -6,6 +6,7 @@ import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -107,10 +108,7 @@ final class StateImportCommand extends BaseCommand {
         try (MemberConnection connection = new MemberConnection(read.configuration(), environment.poller(), err())) {
             RpcAddresses nodes = chainWaits.given() ? RpcAddresses.NONE : watch.addresses();
             EnrolmentReport report = importing.run(
-                    connection,
-                    request(importing).dryRunIf(dryRun), nodes,
-                    sameCommand(files),
-                    this::say);
+                    connection, request(importing).dryRunIf(dryRun), nodes, sameCommand(files), this::say);
             connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
             result.print(report, out -> {
                 importing.takeDescription().ifPresent(out::println);
@@ -124,10 +122,11 @@ final class StateImportCommand extends BaseCommand {
     }
 
     private PlanRequest request(StateImport importing) {
-        return chainWaits.addTo(PlanRequest.of(key.chainId(), key.publicKey(), importing.wanted(raise), watch.addresses())
-                .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
-                .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
-                .statingIf(watch.watches(), Statement.WATCH_BLOCKS));
+        return chainWaits.addTo(
+                PlanRequest.of(key.chainId(), key.publicKey(), Wanted.of(importing.claim(raise)), watch.addresses())
+                        .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
+                        .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
+                        .statingIf(watch.watches(), Statement.WATCH_BLOCKS));
     }
 
     /** Contains whole paths: with a name alone, the operator could import an older copy from another directory. */

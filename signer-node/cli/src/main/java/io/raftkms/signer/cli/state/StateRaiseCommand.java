@@ -3,11 +3,13 @@ package io.raftkms.signer.cli.state;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.MemberCommand;
@@ -98,7 +100,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
         PlanRequest request = chainWaits.addTo(PlanRequest.of(
                 key.chainId(),
                 key.publicKey(),
-                PlanRequest.Wanted.higherMark(at),
+                Wanted.of(new Claim.HigherMark(at)),
                 new RpcAddresses(rpc, rpcCa.authorities())));
         Remedy same = Remedy.run("state raise")
                 .with(key.words())

@@ -1,10 +1,8 @@
 package io.raftkms.signer.daemon.admin;
 
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.DefineChainReport;
 import io.raftkms.signer.admin.api.DefineChainRequest;
@@ -57,12 +55,9 @@ public final class DefinitionCommands implements RouteGroup {
     }
 
     private DefinitionsReport report() {
-        LedgerState ledger = member.ledger();
         return new DefinitionsReport(
                 List.copyOf(definitions.accepted().chains().values()),
-                List.copyOf(definitions.accepted().relays().values()),
-                ledger.version() < KnownVersions.firstWithDefinitions()
-                        && ledger.keys().isEmpty());
+                List.copyOf(definitions.accepted().relays().values()));
     }
 
     private DefineChainReport define(DefineChainRequest request) {

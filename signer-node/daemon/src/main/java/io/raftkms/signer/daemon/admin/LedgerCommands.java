@@ -15,6 +15,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainSelection;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ImportRequest;
@@ -30,10 +31,8 @@ import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.AskedHeight;
 import io.raftkms.signer.admin.report.DefinedChain;
-import io.raftkms.signer.daemon.admin.UpgradeCommands.LedgerUpgrade;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.origin.LostLinks;
-import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.LoweringRisk;
@@ -62,7 +61,6 @@ public final class LedgerCommands implements RouteGroup {
     private final ClusterMember member;
     private final ClusterView view;
     private final Supplier<List<KeyId>> configuredKeys;
-    private final LedgerUpgrade upgrade;
     private final Planning planning;
     private final BiConsumer<KeyId, String> wordAudit;
 
@@ -78,7 +76,6 @@ public final class LedgerCommands implements RouteGroup {
         this.member = member;
         this.view = view;
         this.configuredKeys = configuredKeys;
-        this.upgrade = new LedgerUpgrade(member);
     }
 
     @Override
@@ -95,14 +92,8 @@ public final class LedgerCommands implements RouteGroup {
     public CompletableFuture<EnrolmentReport> enrol(EnrolRequest request) {
         KeyId key = key(request.chainId(), request.publicKey());
         Enrolment enrolment = Arguments.usage(() -> enrolmentOf(request));
-        Optional<String> note =
-                Optional.of(LedgerUpgrade.NOTE).filter(any -> upgrade.isNeededFor(new Command.Enrol(key, enrolment)));
         return carryOut(
-                        Intent.of(key, new Claim.FirstMark(enrolment)),
-                        false,
-                        MessageCode.ENROLMENT_REFUSED,
-                        Optional.empty())
-                .thenApply(report -> report.with(note));
+                Intent.of(key, new Claim.FirstMark(enrolment)), false, MessageCode.ENROLMENT_REFUSED, Optional.empty());
     }
 
     private static Enrolment enrolmentOf(EnrolRequest request) {
@@ -139,8 +130,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         Claim claim = request.file() == null
                 ? new Claim.ChainHeight(Optional.of(request.chainHeight()))
-                : new Claim.FromFiles(
-                        List.of(new SignerFile("", request.file())), request.raise());
+                : new Claim.FromFiles(List.of(new SignerFile("", request.file())), request.raise());
         Intent intent = Intent.of(key, claim)
                 .statingIf(request.neverUsedElsewhere(), Statement.NEVER_USED_ELSEWHERE)
                 .statingIf(request.nodeConfirms(), Statement.NO_STATE_FILE);
@@ -343,25 +333,8 @@ public final class LedgerCommands implements RouteGroup {
                         view.members(new ChainSelection(Set.of(chainId))).join());
     }
 
-    /**
-     * Submits a command and gives the ledger's answer; fails with {@code OUTCOME_UNKNOWN}. The first enrolment upgrades
-     * the ledger; a later one may fail because it must not.
-     */
+    /** Submits a command and gives the ledger's answer; fails with {@code OUTCOME_UNKNOWN}. */
     CompletableFuture<Answer> submit(Command command) {
-        if (!upgrade.isNeededFor(command) && !upgrade.isDue(command)) {
-            return commit(command);
-        }
-        Answer answer = rehearse(command);
-        if (!(answer instanceof Answer.Enrolled)) {
-            return CompletableFuture.completedFuture(answer);
-        }
-        return upgrade.commandBefore((Command.Enrol) command)
-                .thenCompose(first -> first.isPresent()
-                        ? commit(first.get()).thenCompose(upgraded -> commit(command))
-                        : commit(command));
-    }
-
-    private CompletableFuture<Answer> commit(Command command) {
         return member.submit(command).thenApply(outcome -> {
             if (outcome instanceof Submission.NoOutcome none) {
                 if (none.neverAppended()) {

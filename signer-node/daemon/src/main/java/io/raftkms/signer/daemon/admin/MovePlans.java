@@ -24,10 +24,7 @@ public final class MovePlans implements RouteGroup {
     private final Definitions definitions;
     private final Function<String, ResolvedChain> chains;
 
-    public MovePlans(
-            ClusterMember member,
-            Definitions definitions,
-            Function<String, ResolvedChain> chains) {
+    public MovePlans(ClusterMember member, Definitions definitions, Function<String, ResolvedChain> chains) {
         this.member = member;
         this.definitions = definitions;
         this.chains = chains;

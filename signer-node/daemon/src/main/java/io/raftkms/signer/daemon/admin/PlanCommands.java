@@ -11,10 +11,12 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainSelection;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.ShownPosition;
+import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.admin.report.KeyReadiness;
@@ -26,6 +28,7 @@ import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.PlanMessages;
 import io.vertx.ext.web.Router;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -62,8 +65,7 @@ public final class PlanCommands implements RouteGroup {
     }
 
     private CompletableFuture<PlanReport> plan(PlanRequest request) {
-        boolean onlyRaises =
-                request.wanted().raise() && request.wanted().files().isEmpty();
+        boolean onlyRaises = request.wanted().claim() instanceof Claim.HigherMark;
         if (member.self().isWitness() && !onlyRaises && !request.dryRun()) {
             // The leader enforces this. Here it spares the operator the questions.
             throw new CommandException(
@@ -94,9 +96,10 @@ public final class PlanCommands implements RouteGroup {
 
     /** The request's own files count from now on, also if the command is refused or the operator declines them. */
     private CompletableFuture<Optional<ShownPosition>> highestShown(PlanRequest request, KeyId key) {
+        List<SignerFile> files = request.wanted().claim() instanceof Claim.FromFiles given ? given.files() : List.of();
         Optional<ShownPosition> own = ShownPosition.highest(Stream.concat(
                 Stream.ofNullable(request.found()),
-                request.wanted().files().stream().flatMap(file -> ShownPosition.in(file, key).stream())));
+                files.stream().flatMap(file -> ShownPosition.in(file, key).stream())));
         return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
                 .thenApply(all -> ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))));
     }

@@ -11,7 +11,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -25,13 +24,10 @@ import io.raftkms.signer.signing.reason.PositionText;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,19 +38,12 @@ import java.util.function.Supplier;
  * unsealed since stays as it is.
  */
 public final class RecoveryCommands implements RouteGroup {
-    private static final Set<MessageCode> WAITING =
-            EnumSet.of(MessageCode.UPGRADE_REFUSED, MessageCode.ENROLMENT_REFUSED);
-
     /**
-     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. Sealed
-     * secp256k1 keys come before the others, the lowest floor first, because the ledger takes a second form of a key only if
-     * the first is sealed at or below it.
+     * Sealed secp256k1 keys come before the others, the lowest floor first, because the ledger takes a second form of a key
+     * only if the first is sealed at or below it.
      */
-    static final Comparator<RequestedKey> ORDER = Comparator.comparing(
-                    (RequestedKey one) ->
-                            KnownVersions.firstWith(one.key().publicKey().type()),
-                    Comparator.reverseOrder())
-            .thenComparing(one -> one.sealed() && one.key().publicKey().type().onSecp256k1()
+    static final Comparator<RequestedKey> ORDER = Comparator.comparingLong(
+            one -> one.sealed() && one.key().publicKey().type().onSecp256k1()
                     ? one.floor().at().height()
                     : Long.MAX_VALUE);
 
@@ -178,42 +167,24 @@ public final class RecoveryCommands implements RouteGroup {
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())
-                : submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
+                : submit(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
         return enrolled.thenCompose(answer -> seal(one))
                 .thenCompose(answer -> pause(one))
-                .thenApply(answer -> report(one.key(), already))
-                .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
+                .thenApply(answer -> report(one.key(), already));
     }
 
     /** The rotation hands the floor and the pause to the new key, and seals the old one. */
     private CompletableFuture<RecoverReport.Key> enrolAndRotate(RequestedKey one, KeyId next) {
         CompletableFuture<Answer> enrolled = member.ledger().key(one.key()).isPresent()
                 ? CompletableFuture.completedFuture(new Answer.Done())
-                : submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
+                : submit(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
         return enrolled.thenCompose(answer -> pause(one))
                 .thenCompose(answer -> submit(new Command.Rotate(one.key(), next.publicKey(), true)))
-                .thenApply(answer -> report(next, false))
-                .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
+                .thenApply(answer -> report(next, false));
     }
 
     private static RecoverReport.Key leftOut(RequestedKey one, String reason) {
         return new RecoverReport.Key(one.key().chainId(), one.key().publicKey().hex(), null, null, false, reason);
-    }
-
-    /** Also a failure before the command is submitted comes in the result. */
-    private CompletableFuture<Answer> submitLater(Command command) {
-        return CompletableFuture.completedFuture(command).thenCompose(this::submit);
-    }
-
-    /** A key whose type the log cannot hold yet must not keep the others from signing. Other failures end the command. */
-    private static String whyItMustWait(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof CommandException refused
-                && WAITING.contains(refused.failures().get(0).code())) {
-            return refused.failures().get(0).detail() + ": run " + Remedy.named("cluster finalize-upgrade")
-                    + ", then run this command again";
-        }
-        throw failure instanceof CompletionException known ? known : new CompletionException(failure);
     }
 
     /** With a margin, no height has to be confirmed, so the key gets a pause that an ordinary resume ends. */

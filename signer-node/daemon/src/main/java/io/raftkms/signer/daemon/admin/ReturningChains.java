@@ -12,7 +12,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -93,16 +92,6 @@ public record ReturningChains(
                 request.rpc().stream().map(URI::create).toList(), ExtraAuthorities.ofPem(request.rpcCa())));
         ledger.requireLeader();
         List<Returning> keys = keys(request);
-        if (member.ledger().version() < KnownVersions.firstWithRecoveryPauses()) {
-            throw new CommandException(
-                    MessageCode.RECOVERY_REFUSED,
-                    "this cluster still writes log entries of version "
-                            + member.ledger().version(),
-                    Advice.of(
-                                    "Install this release on every member, start them all, and run: ",
-                                    Remedy.run("cluster finalize-upgrade"))
-                            .then(Remedy.run("state recover")));
-        }
         // In order, and before any read: a node may serve RPC only once its signer has connected. The plan for a key
         // repeats an enrollment that is refused here, and reports it.
         keys.forEach(key -> submit(RecoveryRule.enrolment(facts(key))));

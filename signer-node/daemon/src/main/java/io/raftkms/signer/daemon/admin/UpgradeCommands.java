@@ -6,18 +6,12 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.UpgradeReport;
 import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Nothing;
-import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.UnreadableException;
 import io.vertx.ext.web.Router;
@@ -54,29 +48,6 @@ public final class UpgradeCommands implements RouteGroup {
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.FINALIZE_UPGRADE, this::finalizeUpgrade);
-        AdminRoutes.post(router, AdminRoute.FIRST_UPGRADE, request -> upgradeForFirstDefinition());
-    }
-
-    /** As before the first enrolment: only a ledger without keys is upgraded, and a member that is down is no obstacle. */
-    private CompletableFuture<UpgradeReport> upgradeForFirstDefinition() {
-        ledger.requireLeader();
-        int needed = KnownVersions.firstWithDefinitions();
-        return new MemberVersions(member, newest).common().thenCompose(common -> {
-            LedgerState now = member.ledger();
-            if (now.version() >= needed) {
-                return CompletableFuture.completedFuture(new UpgradeReport(now.version(), true));
-            }
-            if (common < needed || !now.keys().isEmpty()) {
-                throw new CommandException(
-                        MessageCode.UPGRADE_REFUSED,
-                        "chain and relay definitions need log entries of version " + needed + ", and "
-                                + (common < needed ? "a member runs an older release" : "keys are already enrolled"),
-                        Advice.of(
-                                "When all members run this version of raftkms, run: ",
-                                Remedy.run("cluster finalize-upgrade")));
-            }
-            return commit(common);
-        });
     }
 
     /** Fails with {@link CommandException}. */
@@ -151,18 +122,6 @@ public final class UpgradeCommands implements RouteGroup {
                             .toList());
         }
 
-        /**
-         * The newest version that no member says it does not know. One that is silent does not count: if it were older, it
-         * would exit at the first such entry, before it signs.
-         */
-        CompletableFuture<Integer> common() {
-            return answers()
-                    .thenApply(answers -> answers.stream()
-                            .filter(answer -> answer.silence().isEmpty())
-                            .map(Answer::known)
-                            .reduce(newest, Math::min));
-        }
-
         private CompletableFuture<List<Answer>> answers() {
             List<CompletableFuture<Answer>> asked = member.group().members().stream()
                     .map(MemberSettings.Member::id)
@@ -204,86 +163,5 @@ public final class UpgradeCommands implements RouteGroup {
                 return new Answer(id, facts.place() == null ? 0 : facts.place().entryVersion(), "");
             });
         }
-    }
-
-    /**
-     * A ledger without keys is upgraded to the newest version by its first enrolment, so that marks from outside are in doubt
-     * until the chain confirms them, and keys of every type can be enrolled. Where keys are enrolled, the operator decides:
-     * no member can return to an older release afterwards. So does the operator of a ledger that has all of this already.
-     */
-    static final class LedgerUpgrade {
-        /** What the operator should know after an enrolment that needed the upgrade. */
-        static final String NOTE =
-                "this key type needs a newer log entry version, so members cannot be downgraded to an older release";
-
-        private final ClusterMember member;
-        private final MemberVersions versions;
-
-        LedgerUpgrade(ClusterMember member) {
-            this.member = member;
-            this.versions = new MemberVersions(member, KnownVersions.newest());
-        }
-
-        /** Whether the ledger needs an upgrade before its entries can hold the command. */
-        boolean isNeededFor(Command command) {
-            return member.ledger().version() < command.firstVersion();
-        }
-
-        /** Whether the ledger should be upgraded before this command, if all members can read newer entries. */
-        boolean isDue(Command command) {
-            LedgerState now = member.ledger();
-            return command instanceof Command.Enrol && now.keys().isEmpty() && !now.hasConfirmations();
-        }
-
-        /** Fails if the operator has to upgrade the ledger before this enrolment. */
-        void requireAllowed(Command.Enrol enrolment) {
-            LedgerState now = member.ledger();
-            if (now.version() < enrolment.firstVersion() && !now.keys().isEmpty()) {
-                throw new CommandException(
-                        MessageCode.ENROLMENT_REFUSED,
-                        "this type of key needs log entries of version " + enrolment.firstVersion()
-                                + ", but this cluster still writes version " + now.version()
-                                + " for members on older releases",
-                        Advice.of("Run `", Remedy.run("cluster finalize-upgrade"), "`, then run this command again."));
-            }
-        }
-
-        /**
-         * The command that upgrades the ledger for its first enrolment. Empty while a member runs a release without
-         * unconfirmed marks that can read the enrolment.
-         */
-        CompletableFuture<Optional<Command>> commandBefore(Command.Enrol enrolment) {
-            return versions.common().thenCompose(common -> {
-                if (common >= KnownVersions.firstWithUnconfirmedMarks()
-                        && common > member.ledger().version()) {
-                    return CompletableFuture.completedFuture(Optional.of(new Command.FinalizeUpgrade(common)));
-                }
-                int needed = enrolment.firstVersion();
-                if (!isNeededFor(enrolment)) {
-                    return CompletableFuture.completedFuture(Optional.empty());
-                }
-                return versions.obstacles(needed).thenApply(obstacles -> {
-                    versions.requireNone(needed, obstacles);
-                    // Another key may have been enrolled while the members answered.
-                    requireAllowed(enrolment);
-                    return Optional.of(new Command.FinalizeUpgrade(needed));
-                });
-            });
-        }
-    }
-
-    /** On the leader of a cluster that has keys from before the newest rule for marks: what it lacks. */
-    public static Optional<Problem> warning(ClusterMember member) {
-        LedgerState ledger = member.ledger();
-        if (!member.leadership().ready() || ledger.keys().isEmpty() || ledger.hasConfirmations()) {
-            return Optional.empty();
-        }
-        String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
-                ? "an imported or raised mark is trusted without the chain's confirmation"
-                : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
-        return Optional.of(ProblemKind.UPGRADE_UNFINISHED.seen(
-                lacks + " until the upgrade is finalized",
-                "When all members run this release, run: ",
-                Remedy.run("cluster finalize-upgrade")));
     }
 }

@@ -34,8 +34,7 @@ public record LeaderAppend<C extends Command>(
     /** The leader's side. */
     @Override
     public CompletableFuture<AppendReply> answer(MemberId caller, C command) {
-        // A member of an older release would halt at an entry of a version that it does not know.
-        if (!member.leadership().ready() || member.ledger().version() < command.firstVersion()) {
+        if (!member.leadership().ready()) {
             return CompletableFuture.completedFuture(AppendReply.NOT_TAKEN);
         }
         return member.submit(command).thenApply(outcome -> {

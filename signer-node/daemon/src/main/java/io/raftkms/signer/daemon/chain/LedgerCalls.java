@@ -8,7 +8,6 @@ import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.io.IOException;
@@ -50,9 +49,7 @@ final class LedgerCalls {
      * @throws IOException if it is not certain that the key is paused
      */
     void pause(KeyId key) throws IOException, InterruptedException {
-        // Only newer log entries can say that the mark is in doubt when the key is resumed.
-        boolean copiedKey = applied().version() >= KnownVersions.firstWithUnconfirmedMarks();
-        Pause pause = new Pause(OptionalLong.empty(), copiedKey);
+        Pause pause = new Pause(OptionalLong.empty(), /* copiedKey= */ true);
         Answer answer = submit(new Command.Pause(new KeySelection.One(key), pause));
         if (answer instanceof Answer.Refused refused) {
             throw new IOException("the ledger refused the pause: " + refused.reason());

@@ -158,7 +158,7 @@ public final class MarkConfirmations {
     public boolean counts(KeyState state, Reservation request) {
         long height = request.at().height();
         boolean jump = state.doubt().isEmpty();
-        if (jump && !(member.ledger().hasConfirmations() && DoubleSignRule.beyondJumpLimit(state, height))) {
+        if (jump && !DoubleSignRule.beyondJumpLimit(state, height)) {
             return false;
         }
         Optional<Reading> reading = reading(state.key(), RpcAddresses.NONE);
@@ -239,7 +239,7 @@ public final class MarkConfirmations {
 
     /** What awaits a confirmation; empty also if this member may not confirm it now. */
     private Optional<Long> awaited(KeyId key) {
-        if (!member.leadership().ready() || !member.ledger().hasConfirmations()) {
+        if (!member.leadership().ready()) {
             return Optional.empty();
         }
         return member.ledger()

@@ -4,19 +4,14 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Definition;
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.daemon.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.daemon.definitions.DefinitionFollower.Rejection;
 import io.raftkms.signer.home.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.home.definitions.DefinitionTrust;
 import io.raftkms.signer.home.definitions.SignedDefinition;
-import io.raftkms.signer.io.HttpHost;
 import io.raftkms.signer.marks.export.StatementSigner;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,19 +57,6 @@ final class DefinitionChanges {
         if (!member.group().isVoterWithKeys(member.self())) {
             throw new CommandException(MessageCode.WITNESS_REFUSED, "only a voter with keys can change a definition");
         }
-        requireVersion(KnownVersions.firstWithDefinitions(), "definitions");
-    }
-
-    /** @param what in the plural */
-    private void requireVersion(int version, String what) {
-        if (member.ledger().version() < version) {
-            throw new CommandException(
-                    MessageCode.DEFINITION_REFUSED,
-                    "the log has version " + member.ledger().version() + ", but " + what + " need version " + version,
-                    Advice.of(
-                            "When all members run this version of raftkms, run: ",
-                            Remedy.run("cluster finalize-upgrade")));
-        }
     }
 
     /**
@@ -119,9 +101,6 @@ final class DefinitionChanges {
         Optional<SignedDefinition> present = follower.accepted().find(name);
         Optional<Content> before = present.map(one -> one.statement().content());
         Content next = change.next().apply(before);
-        if (next.chain() != null && next.chain().rpc().stream().map(URI::create).anyMatch(HttpHost::hasUnderscore)) {
-            requireVersion(KnownVersions.firstWithUnderscoresInRpc(), "rpc host names with an underscore");
-        }
         SignedDefinition wanted = before.equals(Optional.of(next))
                 ? writer.signAgain(present.orElseThrow(), signer)
                 : writer.sign(present, next, signer);

@@ -151,10 +151,7 @@ final class AdminSide {
                 exports,
                 new ExitCommands(
                         member, view, commands, exports, key -> keys.find(key).isPresent()),
-                new MovePlans(
-                        member,
-                        cluster.definitions(),
-                        keys::resolve),
+                new MovePlans(member, cluster.definitions(), keys::resolve),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
                 new GroupCommands(member, view, cluster.shares()::survey),
                 new ThresholdCommands(member, cluster.shares()),

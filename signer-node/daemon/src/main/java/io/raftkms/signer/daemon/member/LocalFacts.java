@@ -17,7 +17,6 @@ import io.raftkms.signer.admin.report.ProcedureFacts;
 import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.SiteDrills;
-import io.raftkms.signer.daemon.admin.UpgradeCommands;
 import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.devices.StrayKeyFile;
 import io.raftkms.signer.marks.origin.FirstMarks;
@@ -170,7 +169,6 @@ final class LocalFacts {
         all.addAll(parts.chains().votingShare().warnings());
         parts.cluster().audit().flatMap(AuditLog::warning).ifPresent(all::add);
         parts.links().revoked().warning().ifPresent(all::add);
-        UpgradeCommands.warning(parts.cluster().member()).ifPresent(all::add);
         parts.signing().signedHeightsFile().flatMap(SignedHeightsFile::warning).ifPresent(all::add);
         return all.stream().map(this::pasteable).toList();
     }

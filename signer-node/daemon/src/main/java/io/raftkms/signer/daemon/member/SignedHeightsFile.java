@@ -4,12 +4,10 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RestoreMark;
@@ -85,11 +83,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
      * marks too, such as that of a new chain.
      */
     private boolean isBelievedFromACopy(KeyState state) {
-        LedgerState ledger = member.ledger();
-        if (!copy
-                || distrusted.contains(state.key())
-                || state.sealed()
-                || ledger.version() < KnownVersions.firstWithUnconfirmedMarks()) {
+        if (!copy || distrusted.contains(state.key()) || state.sealed()) {
             return false;
         }
         return state.doubt().map(doubt -> doubt.trust() != MarkTrust.NONE).orElse(true);
@@ -164,21 +158,13 @@ final class SignedHeightsFile implements SignedHeightsRecord {
                         + " Signing resumes once the chain's current height is confirmed",
                 state.key().chainId(),
                 state.mark());
-        CompletableFuture<Void> unused = member.submit(distrust(state)).thenAccept(outcome -> {
-            if (outcome instanceof Submission.Applied applied && !(applied.answer() instanceof Answer.Refused)) {
-                distrusted.add(state.key());
-            }
-        });
-    }
-
-    private Command distrust(KeyState state) {
-        if (member.ledger().hasConfirmations()) {
-            return new Command.Distrust(state.key());
-        }
-        // In an older ledger only a raise makes a mark unconfirmed, however small it is.
-        HeightRoundStep end = HeightRoundStep.endOf(state.mark().height());
-        HeightRoundStep above = end.equals(state.mark()) ? HeightRoundStep.endOf(end.height() + 1) : end;
-        return new Command.Raise(state.key(), new Enrolment.Floor(above, Optional.empty()));
+        CompletableFuture<Void> unused = member.submit(new Command.Distrust(state.key()))
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Submission.Applied applied
+                            && !(applied.answer() instanceof Answer.Refused)) {
+                        distrusted.add(state.key());
+                    }
+                });
     }
 
     /** Writes the file if the keys have got further than it says. The thread that stops the member calls it, too. */

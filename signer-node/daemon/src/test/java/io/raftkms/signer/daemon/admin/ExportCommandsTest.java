@@ -212,7 +212,7 @@ class ExportCommandsTest {
                 (asked, reserved) -> null,
                 bundle -> new byte[0],
                 () -> CompletableFuture.completedFuture(null),
-                asked -> ExitRule.Home.ORDINARY,
+                asked -> new ExitRule.Home(false, false, false, false),
                 Clock.systemUTC());
     }
 

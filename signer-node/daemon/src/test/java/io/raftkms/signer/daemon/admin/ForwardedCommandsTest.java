@@ -103,8 +103,8 @@ class ForwardedCommandsTest {
         member.commit(new Command.Seal(KEY));
         byte[] file = "{\"height\":\"20\",\"round\":0,\"step\":3}".getBytes(StandardCharsets.UTF_8);
 
-        AdminReply reply = ask(
-                FakeMember.B, "/v1/state/import", new ImportRequest("chain-1", null, file, false, false, false));
+        AdminReply reply =
+                ask(FakeMember.B, "/v1/state/import", new ImportRequest("chain-1", null, file, false, false, false));
 
         assertThat(AdminJson.read(reply.body(), FailureReport.class).failures())
                 .containsExactly(new FailureReport.One(MessageCode.NOT_THE_LEADER.code(), "a", null, List.of()));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -135,7 +134,7 @@ class LedgerCommandsTest {
 
     @Test
     void firstStateFileMayHaveAVoteWithoutATime() {
-        answerVersions(4, 4);
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.oldestWritten()));
         ByteString vote = new CanonicalVote(Step.PREVOTE.messageType(), 5, 0, BlockId.NIL, Instant.EPOCH, "chain-1")
                 .undated()
                 .signBytes();
@@ -153,68 +152,10 @@ class LedgerCommandsTest {
                 .contains(new Enrolment.Floor(new HeightRoundStep(5, 0, Step.PREVOTE), Optional.of(vote)));
     }
 
-    /** A new cluster needs no extra step for such a key. */
-    @Test
-    void firstKeyOfANewTypeUpgradesTheLedgerBeforeIt() {
-        answerVersions(2, 2);
-
-        EnrolmentReport report = commands(ML_DSA).enrol(newChain()).join();
-
-        assertThat(report.done()).isTrue();
-        assertThat(report.note()).contains("cannot be downgraded");
-        assertThat(member.submitted)
-                .extracting(FakeMember.Submitted::command)
-                .containsExactly(new Command.FinalizeUpgrade(2), new Command.Enrol(ML_DSA, new Enrolment.NewChain(1)));
-    }
-
-    @Test
-    void keyThatAMemberCouldNotReadIsRefused() {
-        answerVersions(2, 1);
-
-        assertThatThrownBy(commands(ML_DSA).enrol(newChain())::join)
-                .satisfies(failed -> assertCode(failed.getCause(), MessageCode.UPGRADE_REFUSED))
-                .hasMessageContaining("member c supports only versions up to 1");
-        assertThat(member.submitted).isEmpty();
-    }
-
-    @Test
-    void otherCommandsOnAKeyOfANewTypeUpgradeNothing() {
-        answerVersions(2, 2);
-
-        assertThat(commands(ML_DSA).submit(new Command.Seal(ML_DSA)).join()).isInstanceOf(Answer.Refused.class);
-        assertThat(member.submitted).isEmpty();
-    }
-
-    /** From the upgrade on, members cannot go back to an older release: not while other keys sign. */
-    @Test
-    void whereKeysAreEnrolledTheOperatorUpgradesTheLedger() {
-        answerVersions(2, 2);
-        LedgerCommands both = commands(OTHER_CHAIN, ML_DSA);
-        both.enrol(new EnrolRequest("chain-2", null, 1L, null, null, null)).join();
-        int before = member.submitted.size();
-
-        assertThatThrownBy(() -> both.enrol(newChain()))
-                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED))
-                .satisfies(failed -> assertThat(((CommandException) failed)
-                                .failures()
-                                .get(0)
-                                .toDo()
-                                .orElseThrow())
-                        .contains("raftkms cluster finalize-upgrade"));
-        assertThatThrownBy(() ->
-                        both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false)))
-                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED));
-        assertThat(member.submitted).hasSize(before);
-
-        member.commit(new Command.FinalizeUpgrade(2));
-        assertThat(both.enrol(newChain()).join().done()).isTrue();
-    }
-
     @Test
     void unknownOutcomeIsReportedAsSuch() {
         FakeMember silent = new FakeMember();
         silent.lead(1);
-        silent.answerFirstRelease();
         CompletableFuture<EnrolmentReport> report =
                 commands(silent, FIRST).enrol(new EnrolRequest("chain-1", null, 1L, null, null, null));
 
@@ -244,8 +185,8 @@ class LedgerCommandsTest {
     void importIsForTheLeader() {
         member.follow(FakeMember.B, 2);
 
-        assertThatThrownBy(() -> commands.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() ->
+                        commands.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
     }
 
@@ -260,8 +201,8 @@ class LedgerCommandsTest {
 
     @Test
     void stateFileOfHeightZeroIsRefused() {
-        assertThatThrownBy(() -> commands.importState(
-                        new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
+        assertThatThrownBy(() ->
+                        commands.importState(new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_HEIGHT_ZERO))
                 .hasMessageContaining("the file's height is 0");
     }
@@ -272,8 +213,7 @@ class LedgerCommandsTest {
     void withoutAWholeStateFileTheWayOnIsNamed(String content) {
         byte[] file = content.getBytes(StandardCharsets.UTF_8);
 
-        assertThatThrownBy(
-                        () -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
                 .allSatisfy(code -> assertThat(code.toDo()).contains("`raftkms chain take-over CHAIN_ID`"));
@@ -288,8 +228,7 @@ class LedgerCommandsTest {
                                 ByteString.copyFromUtf8("any bytes"), ByteString.copyFrom(new byte[64]))))
                 .encode();
 
-        assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
                 .hasMessageContaining("not created by key");
         assertThat(member.submitted).isEmpty();
@@ -305,8 +244,8 @@ class LedgerCommandsTest {
 
         assertThatThrownBy(() -> grown.enrol(newChain()))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
-        assertThatThrownBy(() -> grown.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() ->
+                        grown.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
         assertThat(member.submitted).isEmpty();
 
@@ -331,14 +270,8 @@ class LedgerCommandsTest {
 
     @Test
     void importWithoutAFileIsRefused() {
-        assertThatThrownBy(
-                        () -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
-    }
-
-    private void answerVersions(int b, int c) {
-        member.answerStatus(FakeMember.B, factsOfVersion(b));
-        member.answerStatus(FakeMember.C, factsOfVersion(c));
     }
 
     private static byte[] factsOfVersion(int version) {

@@ -131,8 +131,7 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Seal(KEY));
         byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
 
-        assertThatThrownBy(() -> ledger.importState(
-                                new ImportRequest("chain-1", null, exported, false, false, false))
+        assertThatThrownBy(() -> ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))
                         .join())
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);

@@ -12,18 +12,13 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RecoverReport;
 import io.raftkms.signer.admin.api.RecoverRequest;
-import io.raftkms.signer.admin.report.MemberFactsBuilder;
-import io.raftkms.signer.admin.report.MemberPlace;
-import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import io.raftkms.signer.daemon.TestParts;
 import java.util.List;
 import java.util.Optional;
@@ -88,22 +83,6 @@ class RecoveryCommandsTest {
         assertThat(state(next).pausedForRecovery()).isFalse();
     }
 
-    /** Where a key is enrolled, the ledger is upgraded only by another command. */
-    @Test
-    void keyOfANewTypeIsEnrolledFirst() {
-        ConsensusPublicKey bls = new ConsensusPublicKey(KeyType.BLS12_381, ByteString.copyFrom(new byte[96]));
-        answerVersion(2);
-
-        commands.recover(request(key(KEY, 170, false), key(new KeyId("chain-3", bls), 60, true)))
-                .join();
-
-        assertThat(member.submitted)
-                .extracting(FakeMember.Submitted::command)
-                .startsWith(
-                        new Command.FinalizeUpgrade(2), new Command.Enrol(new KeyId("chain-3", bls), floor(60), true))
-                .endsWith(new Command.Enrol(KEY, floor(170), true));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keyIsRecoveredBesideItsSealedOtherForm(boolean sealedToo) {
@@ -114,7 +93,7 @@ class RecoveryCommandsTest {
         KeyId former = new KeyId(
                 "chain-3",
                 Secp256k1.publicKey(KeyType.SECP256K1_ETH_UNCOMPRESSED, secret).orElseThrow());
-        answerVersion(4);
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.oldestWritten()));
 
         TestParts.recoveryCommands(member, ledger, "cluster", () -> List.of(signing))
                 .recover(request(key(signing, 170, sealedToo), key(former, 60, true)))
@@ -123,20 +102,6 @@ class RecoveryCommandsTest {
         assertThat(state(former).sealed()).isTrue();
         assertThat(state(signing).sealed()).isEqualTo(sealedToo);
         assertThat(state(signing).mark()).isEqualTo(HeightRoundStep.endOf(170));
-    }
-
-    @Test
-    void keyThatAnOlderMemberCouldNotReadWaitsAndOthersDoNot() {
-        answerVersion(1);
-        KeyId bls = new KeyId("chain-3", new ConsensusPublicKey(KeyType.BLS12_381, ByteString.copyFrom(new byte[96])));
-
-        RecoverReport report = commands.recover(request(key(KEY, 170, false), key(bls, 60, true)))
-                .join();
-
-        assertThat(report.keys().get(0).leftOut())
-                .contains("supports only versions up to 1", "cluster finalize-upgrade");
-        assertThat(report.keys().get(1).state()).isEqualTo("paused");
-        assertThat(member.ledger().key(bls)).isEmpty();
     }
 
     @Test
@@ -216,14 +181,6 @@ class RecoveryCommandsTest {
         member.follow(FakeMember.B, 2);
         assertThatThrownBy(() -> commands.recover(request(good)))
                 .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
-    }
-
-    /** What the other members know. */
-    private void answerVersion(int version) {
-        MemberPlace place = new MemberPlaceBuilder().entryVersion(version).build();
-        byte[] facts = AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
-        member.answerStatus(FakeMember.B, facts);
-        member.answerStatus(FakeMember.C, facts);
     }
 
     private KeyState state(KeyId key) {

@@ -77,7 +77,7 @@ class TmkmsRoundTripTest {
                     (asked, reserved) -> KEY.sign(reserved.signBytes(), Duration.ofSeconds(1)),
                     bundle -> new byte[0],
                     () -> CompletableFuture.completedFuture(null),
-                    asked -> ExitRule.Home.ORDINARY,
+                    asked -> new ExitRule.Home(false, false, false, false),
                     Clock.systemUTC());
             return exports.export(new ExportRequest(CHAIN, null, "tmkms", true, false))
                     .join()

@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.UpgradeReport;
 import io.raftkms.signer.admin.api.UpgradeRequest;
@@ -35,18 +32,6 @@ class UpgradeCommandsTest {
     void lead() {
         member.lead(1);
         member.commitAtOnce();
-    }
-
-    @Test
-    void firstKeyDoesNotUpgradeALedgerOfVersion4() {
-        FakeMember leader = new FakeMember();
-        Command enrol =
-                new Command.Enrol(new KeyId("chain-1", new RecordedKey(1).publicKey()), new Enrolment.NewChain(1));
-        UpgradeCommands.LedgerUpgrade automatic = new UpgradeCommands.LedgerUpgrade(leader);
-        assertThat(automatic.isDue(enrol)).isTrue();
-
-        leader.commit(new Command.FinalizeUpgrade(4));
-        assertThat(automatic.isDue(enrol)).isFalse();
     }
 
     @Test

@@ -847,7 +847,7 @@ class CommitWatchTest {
         return member.ledger()
                 .key(keyId)
                 .flatMap(state -> state.pause())
-                .equals(Optional.of(new Pause(OptionalLong.empty())));
+                .equals(Optional.of(new Pause(OptionalLong.empty(), /* copiedKey= */ true)));
     }
 
     private static String total(String result, long count) {

@@ -22,8 +22,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SignedHeightsFileTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
@@ -72,7 +70,7 @@ class SignedHeightsFileTest {
         member.lead(1);
         member.commitAtOnce();
         // The ledger believes the marks of keys that have signed when it gets the rule.
-        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithUnconfirmedMarks()));
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.oldestWritten()));
         assertThat(member.ledger().key(KEY).orElseThrow().doubt()).isEmpty();
         new SignedHeightsFile(member, home).check();
         Files.setPosixFilePermissions(identity, PosixFilePermissions.fromString("r--------"));
@@ -92,7 +90,6 @@ class SignedHeightsFileTest {
         restored.check();
         SignedHeightsFile restarted = new SignedHeightsFile(member, home);
         assertThat(restarted.isRestored(KEY)).isTrue();
-        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         long since =
                 member.ledger().key(KEY).flatMap(KeyState::awaitsConfirmation).orElseThrow();
         member.commit(new Command.Confirm(KEY, since, 1010));
@@ -145,15 +142,14 @@ class SignedHeightsFileTest {
     }
 
     /** The key may have signed the first blocks since the backup. */
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain(int version) throws Exception {
+    @Test
+    void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain() throws Exception {
         Path identity =
                 Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
         FakeMember member = new FakeMember();
         member.lead(1);
         member.commitAtOnce();
-        member.commit(new Command.FinalizeUpgrade(version));
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.oldestWritten()));
         member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         new SignedHeightsFile(member, home).check();
         assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())

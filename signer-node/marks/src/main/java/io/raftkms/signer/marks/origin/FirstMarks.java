@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.origin;
 
-import io.raftkms.signer.admin.report.NextStep;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -13,6 +12,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.admin.api.RecoveryFile;
+import io.raftkms.signer.admin.report.NextStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -244,7 +244,8 @@ public final class FirstMarks {
                 "the key of chain " + key.chainId() + " has signed in an earlier cluster, from which "
                         + origin.orElseThrow().madeBy()
                         + " created this cluster. The mark must come from the earlier cluster, because any other"
-                        + " mark could be too low", isRecovered(key) ? Advice.of("run ", advice(key)) : advice(key));
+                        + " mark could be too low",
+                isRecovered(key) ? Advice.of("run ", advice(key)) : advice(key));
     }
 
     private CommandException sealedHere(KeyId key) {

@@ -16,8 +16,8 @@ import io.raftkms.signer.marks.export.SealedFile;
 import java.util.Optional;
 
 /**
- * Turns a claim into the ledger's command: the first table of {@link Planner}. A claim that the member's home or the
- * ledger's version rules out fails with {@link CommandException}.
+ * Turns a claim into the ledger's command: the first table of {@link Planner}. A claim that the member's home rules out
+ * fails with {@link CommandException}.
  */
 public final class Claims {
     private Claims() {}
@@ -88,15 +88,6 @@ public final class Claims {
     static Command chainHeight(KeyId key, long height, Facts facts) {
         Enrolment.Floor floor = floor(HeightRoundStep.endOf(Math.max(0, height)));
         LedgerState ledger = facts.ledger();
-        if (!ledger.hasConfirmations() && !ledger.keys().isEmpty()) {
-            throw new CommandException(
-                    MessageCode.ENROLMENT_REFUSED,
-                    "this cluster still writes log entries of version " + ledger.version()
-                            + ", so RPC cannot confirm a mark",
-                    Advice.of(
-                            "Give the state file, or finalize the upgrade first: ",
-                            Remedy.run("cluster finalize-upgrade")));
-        }
         if (ledger.key(key).isEmpty()) {
             facts.home().get().requireInit(key, floor);
         }

@@ -55,9 +55,7 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
      * @param copied whether the member runs from a copy, and the ledger still believes the key's mark
      * @param restored whether the mark is from such a copy, and the chain has not confirmed it since
      */
-    public record Home(boolean copied, boolean restored, boolean recovered, boolean grown) {
-        public static final Home ORDINARY = new Home(false, false, false, false);
-    }
+    public record Home(boolean copied, boolean restored, boolean recovered, boolean grown) {}
 
     /** A sealed key is sealed again, which proves that the ledger was current. */
     public Plan plan() {
@@ -92,7 +90,9 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
                     "the key of chain " + key.chainId()
                             + " has signed in an earlier cluster, and has no mark here yet; nothing was changed",
                     Advice.of(
-                            "Do not start another signer with its own state file. Finish the " + (home.grown() ? "growth with raftkms 0.3.1" : "recovery") + " first. If no signer will use the key on this chain again: ",
+                            "Do not start another signer with its own state file. Finish the "
+                                    + (home.grown() ? "growth with raftkms 0.3.1" : "recovery")
+                                    + " first. If no signer will use the key on this chain again: ",
                             Remedy.run("chain remove")
                                     .with(key.chainId(), "--retire")
                                     .asOptional()));

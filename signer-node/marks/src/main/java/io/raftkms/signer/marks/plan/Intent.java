@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.PlanRequest.Reply;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;

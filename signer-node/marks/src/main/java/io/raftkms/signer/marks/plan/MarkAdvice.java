@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.plan;
 
-import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -8,7 +7,6 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
@@ -17,7 +15,6 @@ import java.util.Optional;
 
 /** Words the findings about a mark: that it is below a signature, or on which {@link Ground} the key signs above it. */
 final class MarkAdvice {
-    private static final int QUIET_BLOCKS = 3;
     private static final String IMPORT = "import the state file of the signer that ran last";
 
     private static final String READ_EVERY_NODE =
@@ -119,27 +116,11 @@ final class MarkAdvice {
 
     /** The advised mark has no margin, because the chain may wait for this validator at the next height. */
     static Advice afterSignature(KeyId key, Facts facts, ChainProbe.Signature found) {
-        LedgerState ledger = facts.ledger();
-        Optional<KeyState> state = ledger.key(key);
-        if (state.filter(one -> !one.sealed()).isEmpty()
-                && (ledger.hasConfirmations() || ledger.keys().isEmpty())) {
+        Optional<KeyState> state = facts.ledger().key(key);
+        if (state.filter(one -> !one.sealed()).isEmpty()) {
             return Advice.of(
                     IMPORT + ". If that file is lost, let RPC find the mark: ",
                     Remedy.run("chain take-over").with(key.chainId()));
-        }
-        if (state.filter(KeyState::sealed).isPresent()) {
-            return Advice.of(IMPORT + ". If that file is lost, leave the key sealed here");
-        }
-        // Right above such a mark the key signs at once, so the other signer must have stopped some blocks ago.
-        boolean atOnce = state.isEmpty() || ledger.version() < KnownVersions.firstWithUnconfirmedMarks();
-        if (atOnce && found.newest() - found.at().height() < QUIET_BLOCKS) {
-            return Advice.of(IMPORT + ". If that file is lost, wait for " + QUIET_BLOCKS
-                    + " new blocks, and run this command again");
-        }
-        if (state.isEmpty()) {
-            return Advice.of(
-                    IMPORT + ". If that file is lost, run: ",
-                    Remedy.run("state init").chain(key.chainId()).with("--height", found.newest()));
         }
         String lowered = state.get().lowering().isEmpty()
                 ? ""

@@ -5,10 +5,10 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.ImportRequest;
-import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanReport.Call;
 import io.raftkms.signer.admin.api.PlanReport.Question;
@@ -18,7 +18,6 @@ import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -32,28 +31,12 @@ public final class PlanMessages {
     public static Intent intent(PlanRequest request, KeyId key) {
         return new Intent(
                 key,
-                claim(request.wanted()),
+                request.wanted().claim(),
                 request.wanted().takeOver(),
                 Stage.valueOf(request.stage()),
                 request.stated().stream().map(Statement::valueOf).collect(Collectors.toSet()),
                 request.replies().keySet().stream()
                         .collect(Collectors.toMap(Statement::valueOf, request.replies()::get)));
-    }
-
-    private static Claim claim(PlanRequest.Wanted wanted) {
-        Optional<HeightRoundStep> at = Optional.ofNullable(wanted.position()).map(LedgerReport.Mark::position);
-        if (!wanted.files().isEmpty()) {
-            return new Claim.FromFiles(wanted.files(), wanted.raise());
-        }
-        if (wanted.raise()) {
-            return new Claim.HigherMark(at);
-        }
-        if (wanted.initialHeight() != null) {
-            return new Claim.FirstMark(new Enrolment.NewChain(wanted.initialHeight()));
-        }
-        return at.isPresent()
-                ? new Claim.FirstMark(Claims.floor(at.get()))
-                : new Claim.ChainHeight(Optional.ofNullable(wanted.chainHeight()));
     }
 
     public static PlanReport report(Intent intent, Planned planned) {
@@ -91,8 +74,7 @@ public final class PlanMessages {
         if (intent.claim() instanceof Claim.FromFiles given) {
             SignerFile file = planned.file().orElseThrow();
             boolean unused = intent.has(Statement.NEVER_USED_ELSEWHERE);
-            return Call.toImport(new ImportRequest(
-                    id, publicKey, file.content(), false, given.mayRaise(), unused));
+            return Call.toImport(new ImportRequest(id, publicKey, file.content(), false, given.mayRaise(), unused));
         }
         Enrolment enrolment =
                 command instanceof Command.Unseal unseal ? unseal.floor() : ((Command.Enrol) command).enrolment();

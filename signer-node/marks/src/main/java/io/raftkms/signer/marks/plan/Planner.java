@@ -15,6 +15,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
@@ -177,21 +178,18 @@ public final class Planner {
         Ground ground = facts.chain().hasRpc()
                 ? new OpenHeightRule(facts.chain(), facts.nodes().get(), floor.at()).byNetwork()
                 : new Ground.Missing(Ground.Gap.NODE_UNREAD, "the chain has no RPC address");
-        if (!(ground instanceof Ground.Missing missing)) {
+        if (!(ground instanceof Ground.Missing)) {
             signOn(ground, floor.at());
-        } else if (after().doubt().isPresent()) {
-            enrolWithoutTrust(floor);
-            // Only the leader can promise this: the asked member does not know the leader's release or evidence.
-            if (intent.stage() == Stage.SUBMISSION) {
-                unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
-                        + "the key may have voted above this mark, so it signs only after new blocks."
-                        + " If the chain waits for this validator, start the node, and run `"
-                        + Remedy.named("state raise")
-                        + "` with the same options and --chain-waits");
-            }
-        } else if (!(facts.chain().halt() instanceof Evidence.Absent)) {
-            // An older ledger cannot keep the key from signing until the chain has confirmed the mark.
-            throw new CommandException(MessageCode.WATCH_NOT_DONE, missing.observed(), Rehearsal.upgradeFirst());
+            return;
+        }
+        enrolWithoutTrust(floor);
+        // Only the leader can promise this: the asked member does not know the leader's release or evidence.
+        if (intent.stage() == Stage.SUBMISSION) {
+            unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
+                    + "the key may have voted above this mark, so it signs only after new blocks."
+                    + " If the chain waits for this validator, start the node, and run `"
+                    + Remedy.named("state raise")
+                    + "` with the same options and --chain-waits");
         }
     }
 
@@ -474,12 +472,6 @@ public final class Planner {
             facts.home().get().requireInit(key, floor);
         }
         enrolWithoutTrust(floor);
-        if (after().doubt().isEmpty()) {
-            throw new CommandException(
-                    MessageCode.ENROLMENT_REFUSED,
-                    "this cluster's log entries cannot keep a key from signing until its mark is confirmed",
-                    Rehearsal.upgradeFirst());
-        }
         if (asksHeight) {
             takeOver.describeHeight();
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
@@ -687,13 +679,6 @@ public final class Planner {
                     MessageCode.CONFIRMATION_REFUSED,
                     subject + " is " + (enrolled.sealed() ? "sealed" : "paused")
                             + ", so another signer may be using it");
-        }
-        if (!facts.ledger().hasConfirmations()) {
-            return new Plan.Refuse(
-                    MessageCode.CONFIRMATION_REFUSED,
-                    "this cluster still writes log entries of version "
-                            + facts.ledger().version() + ", so only the validator node can confirm a mark",
-                    Rehearsal.upgradeFirst());
         }
         return new Plan.Wait(Failure.of(MessageCode.NOT_CONFIRMED_IN_TIME, subject + " has an unconfirmed mark"));
     }

@@ -5,10 +5,8 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Transition;
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.EnrolmentReport;
@@ -20,28 +18,12 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** @throws CommandException if the operator has to upgrade the ledger first */
+    /** A follower can plan before it has applied the log's migration, which comes before every command. */
     public static Transition of(LedgerState ledger, Command command) {
-        LedgerState now = ledger;
-        if (command instanceof Command.Enrol && now.keys().isEmpty()) {
-            // The first enrollment follows an upgrade, and only newer versions read the sign bytes of forks.
-            now = now.apply(new Entry(now.version(), new Command.FinalizeUpgrade(KnownVersions.newest())), INDEX)
-                    .next();
-        } else if (command instanceof Command.Enrol && now.version() < command.firstVersion()) {
-            throw new CommandException(
-                    MessageCode.ENROLMENT_REFUSED,
-                    "this type of key needs log entries of version " + command.firstVersion()
-                            + ", but this cluster still writes version " + now.version()
-                            + " for members on older releases",
-                    upgradeFirst());
-        }
-        return now.apply(new Entry(Math.max(now.version(), command.firstVersion()), command), INDEX);
-    }
-
-    static Advice upgradeFirst() {
-        return Advice.of(
-                "Finalize the upgrade, and then repeat this command. To finalize it, run: ",
-                Remedy.run("cluster finalize-upgrade"));
+        Command migration = new Command.FinalizeUpgrade(KnownVersions.oldestWritten());
+        LedgerState now =
+                ledger.apply(new Entry(ledger.version(), migration), INDEX).next();
+        return now.apply(new Entry(now.version(), command), INDEX);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.SigningTwice;

@@ -9,10 +9,10 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
@@ -137,8 +137,7 @@ final class WaitingChain {
                 .filter(mark -> mark.compareTo(floor) > 0 && mark.nextHeight() == floor.nextHeight())
                 .max(Comparator.naturalOrder())
                 .orElse(floor.height() == 0 ? LOWEST : floor);
-        return new Command.Raise(
-                intent.key(), Claims.floor(at), ledger.version() >= KnownVersions.firstWithUnconfirmedMarks());
+        return new Command.Raise(intent.key(), Claims.floor(at), /* chainWaits= */ true);
     }
 
     private void requireHaltAbove(HeightRoundStep floor) {

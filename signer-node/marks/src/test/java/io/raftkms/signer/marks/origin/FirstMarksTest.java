@@ -55,8 +55,7 @@ class FirstMarksTest {
         made(HomeOrigin.RECOVER);
         FirstMarks marks = FirstMarks.of(home);
 
-        assertRefused(
-                () -> marks.requireFile(KEY, AT), "earlier cluster", "raftkms state recover");
+        assertRefused(() -> marks.requireFile(KEY, AT), "earlier cluster", "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");
         assertThat(marks.advice(KEY).sentence()).contains("state recover").doesNotContain("state import", "state init");

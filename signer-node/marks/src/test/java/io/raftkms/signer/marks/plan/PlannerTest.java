@@ -30,6 +30,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
@@ -799,19 +800,6 @@ class PlannerTest {
         Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS, HALTED_HEIGHT);
         assertRefused(answer(waits, Statement.NEVER_SIGNED, ""), MessageCode.HALT_NOT_CONFIRMED);
         assertThat(word(answer(waits, Statement.NEVER_SIGNED, Statement.NEVER))).isPresent();
-    }
-
-    @Test
-    void ledgerWithoutUnconfirmedMarksRefusesATypedMarkUntilTheNetworkIsHeard() {
-        ledger = LedgerState.EMPTY;
-        apply(new Command.Enrol(new KeyId("chain-2", KEY.publicKey()), floor(5)));
-        chain.halted = true;
-        chain.heard = List.of();
-        Intent intent = Intent.of(KEY, new Claim.FirstMark(floor(100)));
-
-        assertRefused(intent, MessageCode.WATCH_NOT_DONE);
-        chain.heard = List.of(ScriptedChain.OTHER);
-        carryOut(intent);
     }
 
     @Test

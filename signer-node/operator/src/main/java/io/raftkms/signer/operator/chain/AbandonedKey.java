@@ -84,7 +84,6 @@ record AbandonedKey(String clusterId, KeyFloor old) {
 
     /** Fails with {@link CommandException}. */
     void seal(ChainClient cluster) {
-        cluster.upgradeIfDue();
         RecoverReport reply = cluster.connection()
                 .call(AdminRoute.INHERIT_SEALS, new RecoverRequest(clusterId, List.of(enrolment())));
         String leftOut = reply.keys().get(0).leftOut();

@@ -332,7 +332,6 @@ public record ChainAddition(
 
     private KeyPush.Result carryOut(List<Step> steps) {
         ChainClient cluster = run.cluster();
-        cluster.upgradeIfDue();
         cluster.check(steps.get(0).before(), steps.get(0).wanted());
         List<String> undefined = steps.stream()
                 .filter(step -> !step.added().already())

@@ -73,7 +73,6 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
         if (!moving.isEmpty()) {
             cluster.check(moving.get(0).expected(), moving.get(0).wanted());
             confirmWithoutSilentMembers(files);
-            cluster.upgradeIfDue();
             cluster.defineAll(moving);
         }
         return new Result(run.dryRun(), adopted, refused.chains());

@@ -73,7 +73,6 @@ public record ChainApplication(CommandRun run, List<ChainDefinition> wanted) {
         if (!run.dryRun()) {
             confirm.accept(plan);
         }
-        cluster.upgradeIfDue();
         cluster.defineAll(changes);
         return plan;
     }

@@ -124,6 +124,7 @@ public final class ChainClient {
      */
     public void defineAll(List<Change> changes) {
         if (!dryRun) {
+            awaitNewCluster();
             read = null;
             inCalls(changes).forEach(call -> connection.call(AdminRoute.DEFINE_CHAINS, new DefineChainsRequest(call)));
         }
@@ -152,21 +153,7 @@ public final class ChainClient {
 
     /** As {@link #define}, but changes nothing. Call it before a step that is hard to undo. */
     public boolean check(ChainDefinition expected, ChainDefinition wanted) {
-        if (expected == null && definitions().upgradeDue()) {
-            return true; // The cluster has no chain that could conflict, and the real run upgrades its log.
-        }
         return send(expected, wanted, true);
-    }
-
-    /**
-     * Lets a cluster without keys write the newest log entries, as its first enrolment would. Call it before the first
-     * definition of a chain or a relay. It does nothing in a dry run, or where the operator has to decide.
-     */
-    public void upgradeIfDue() {
-        if (!dryRun && definitions().upgradeDue()) {
-            connection.upgradeIfDue();
-            read = null;
-        }
     }
 
     /** What the members have of this key. */
@@ -175,11 +162,21 @@ public final class ChainClient {
     }
 
     public AdmitReport admit(AdmitRequest relay) {
-        upgradeIfDue();
+        awaitNewCluster();
         return connection.call(AdminRoute.ADMIT_RELAY, relay);
     }
 
+    /** A script defines the first chain or relay right after it has started the members. */
+    private void awaitNewCluster() {
+        if (definitions().chains().isEmpty() && definitions().relays().isEmpty()) {
+            connection.awaitAnyLeader();
+        }
+    }
+
     private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {
+        if (expected == null) {
+            awaitNewCluster();
+        }
         if (!onlyCheck) {
             read = null;
         }

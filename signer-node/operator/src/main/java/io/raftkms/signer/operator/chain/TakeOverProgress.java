@@ -52,7 +52,6 @@ public final class TakeOverProgress {
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
     private static final int COMMITS = 5;
-    private static final String CONNECTED = "node connected";
 
     /** States that waiting does not end. */
     private static final Set<ChainState> STUCK = EnumSet.of(
@@ -69,11 +68,15 @@ public final class TakeOverProgress {
     private final List<String> nodeSetup;
     private final Consumer<String> say;
     private final LongConsumer onHalt;
-    private final Set<String> said = new HashSet<>();
+    /** Only keeps a line from being printed twice. Nothing else may depend on it. */
+    private final Set<String> printed = new HashSet<>();
+
+    private final Set<ChainState> explained = EnumSet.noneOf(ChainState.class);
 
     private Optional<KeyReport> state = Optional.empty();
     private Optional<ChainStatus> status = Optional.empty();
     private boolean connected;
+    private boolean hasConnected;
     private LedgerReport.Mark firstSigned;
     private boolean precommitted;
     private Long block;
@@ -152,8 +155,8 @@ public final class TakeOverProgress {
                 lookForHalt();
             }
             if (waited.compareTo(USUAL_WAIT) >= 0) {
-                status.filter(line -> line.chainState() == ChainState.MARK_UNCONFIRMED && said.add(line.state()))
-                        .ifPresent(line -> say.accept(line.cause() + ": " + line.next()));
+                status.filter(line -> line.chainState() == ChainState.MARK_UNCONFIRMED)
+                        .ifPresent(this::explain);
             }
             connection.poller().pause(CHECK_INTERVAL);
         }
@@ -233,8 +236,9 @@ public final class TakeOverProgress {
         List<LinkFacts> links = links(report, key.chainId());
         connected = isConnected(report, key.chainId());
         if (connected) {
-            once(CONNECTED);
-        } else if (nodeIsDue && !said.contains(CONNECTED)) {
+            hasConnected = true;
+            once("node connected");
+        } else if (nodeIsDue && !hasConnected) {
             once("no node is connected yet; check the node's settings, and start it");
             nodeSetup.forEach(this::once);
             links.stream()
@@ -255,9 +259,7 @@ public final class TakeOverProgress {
             }
             precommitted |= now.mark().position().step() == Step.PRECOMMIT;
         }
-        status.filter(line -> STUCK.contains(line.chainState()))
-                .filter(line -> said.add(line.state()))
-                .ifPresent(line -> say.accept(line.cause() + ": " + line.next()));
+        status.filter(line -> STUCK.contains(line.chainState())).ifPresent(this::explain);
         if (firstSigned != null) {
             findVote();
         }
@@ -370,8 +372,15 @@ public final class TakeOverProgress {
                                 .orElse(""));
     }
 
+    /** A state is explained once, although its cause can name a new height at every look. */
+    private void explain(ChainStatus line) {
+        if (explained.add(line.chainState())) {
+            say.accept(line.cause() + ": " + line.next());
+        }
+    }
+
     private void once(String line) {
-        if (said.add(line)) {
+        if (printed.add(line)) {
             say.accept(line);
         }
     }

@@ -190,12 +190,7 @@ public final class ClusterHomes {
         });
     }
 
-    private String write(
-            ClusterPlan plan,
-            Optional<HomeOrigin> origin,
-            
-            Path directory,
-            Contents contents)
+    private String write(ClusterPlan plan, Optional<HomeOrigin> origin, Path directory, Contents contents)
             throws IOException {
         if (!invited) {
             HomePath.requireUsable(directory);

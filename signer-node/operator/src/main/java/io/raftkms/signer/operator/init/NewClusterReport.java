@@ -42,12 +42,6 @@ public record NewClusterReport(
     public static final String ONE_WITH_KEY =
             "Only one member has the key. While that member is down, nothing is signed.";
 
-    /** For a cluster whose homes were written. */
-    public NewClusterReport(
-            ClusterPlan plan, Path directory, String fingerprint, boolean keyImported, Optional<SharedKey> shared) {
-        this(plan, directory, fingerprint, keyImported, shared, false);
-    }
-
     /**
      * What {@code --json} prints.
      *

@@ -74,7 +74,6 @@ final class InheritedChains {
      * @return whether the cluster has a definition of each chain now
      */
     private static boolean define(MemberConnection connection, List<ChainDefinition> chains, Consumer<String> say) {
-        connection.upgradeIfDue();
         boolean all = true;
         for (ChainDefinition chain : missing(connection, chains)) {
             try {

@@ -10,6 +10,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
@@ -75,7 +76,11 @@ public final class StateImport {
      * @param nodes for the leader to confirm the mark with; empty if it is not to be confirmed now
      */
     public EnrolmentReport run(
-            MemberConnection connection, PlanRequest request, RpcAddresses nodes, Remedy command, Consumer<String> say) {
+            MemberConnection connection,
+            PlanRequest request,
+            RpcAddresses nodes,
+            Remedy command,
+            Consumer<String> say) {
         MarkChange.requireChain(connection.configuration(), chainId);
         MarkChange change = new MarkChange(connection, command, say).from(this);
         EnrolmentReport imported = change.run(request);
@@ -86,12 +91,10 @@ public final class StateImport {
     }
 
     /** @param mayRaise whether the files may raise the mark of a key that already signs here */
-    public PlanRequest.Wanted wanted(boolean mayRaise) {
-        return PlanRequest.Wanted.fromFiles(
+    public Claim.FromFiles claim(boolean mayRaise) {
+        return new Claim.FromFiles(
                 files.stream()
-                        .map(file -> new SignerFile(
-                                file.path().toString(),
-                                file.content()))
+                        .map(file -> new SignerFile(file.path().toString(), file.content()))
                         .toList(),
                 mayRaise);
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.LedgerReport;
@@ -13,6 +15,7 @@ import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.admin.calls.Poller;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member that answers from a script; its last plan is repeated. */
 class PlanLoopTest {
-    private static final PlanRequest REQUEST =
-            PlanRequest.of("chain-1", null, PlanRequest.Wanted.newChain(1), RpcAddresses.NONE);
+    private static final PlanRequest REQUEST = PlanRequest.of(
+            "chain-1", null, Wanted.of(new Claim.FirstMark(new Enrolment.NewChain(1))), RpcAddresses.NONE);
     private static final EnrolmentReport RESULT = new EnrolmentReport(
             "chain-1", "11", new LedgerReport.Mark(35, 0, "precommit"), EnrolmentReport.ENROL, true, false, null, null);
 

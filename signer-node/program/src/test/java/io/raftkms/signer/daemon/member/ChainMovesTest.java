@@ -9,7 +9,6 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -323,7 +322,6 @@ class ChainMovesTest {
     private void start(int members, Integer threshold) throws Exception {
         scene = new StatusScene(directory, members, threshold == null ? "" : "--threshold " + threshold);
         scene.start();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         String publicKey =
                 scene.report("a").answering().get(0).facts().keys().get(0).publicKey();
         define(chain(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.PublicKeyText;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -50,7 +49,6 @@ class ChainRotateCommandTest {
     @Test
     void aRotationIsRefusedCompletedCancelledAndTakenUpAgainAsShares() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         refusedUntilTheChainSignsWithRpc();
         String old = definition().publicKey();
 
@@ -72,7 +70,6 @@ class ChainRotateCommandTest {
     @Test
     void onlyAChainThatKeepsItsKeyLetsARotationBeCancelled() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         works("a", "chain adopt --yes");
         works("a", "chain take-over " + CHAIN + " --new-chain --no-wait");
         String old = address(definition().key());

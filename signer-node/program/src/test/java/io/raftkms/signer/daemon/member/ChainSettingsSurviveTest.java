@@ -68,7 +68,6 @@ class ChainSettingsSurviveTest {
         assertThat(new ChainDraft(chain).definition()).as("a draft").isEqualTo(chain);
 
         ChainClient cluster = new ChainClient(member, false);
-        cluster.upgradeIfDue();
         ChainDefinition added = new ChainDraft(chain).removed(false).next(null).definition();
         cluster.define(null, added);
         Files.writeString(directory.resolve("chains.toml"), works("chain export"));

@@ -449,7 +449,7 @@ class DefinedChainsTest {
         }
         members.start(members.names());
         members.enrol();
-        members.finalizeUpgrade();
+
         connectFirst();
     }
 

@@ -113,7 +113,7 @@ class LeaderDeathTest {
                 .until(
                         () -> {
                             ForwardingMember leader = leader();
-                            Command enrolment = new Command.Enrol(leader.key, new Enrolment.NewChain(1));
+                            Command enrolment = new Command.Enrol(leader.key, new Enrolment.NewChain(VOTE.height()));
                             return leader.member.submit(enrolment).join() instanceof Submission.Applied
                                     ? Optional.of(leader)
                                     : Optional.<ForwardingMember>empty();

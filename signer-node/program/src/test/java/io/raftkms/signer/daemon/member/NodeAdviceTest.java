@@ -5,9 +5,7 @@ import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
@@ -166,7 +164,6 @@ class NodeAdviceTest {
 
     private void start(int members, String options) throws Exception {
         scene = new StatusScene(directory, members, options).start();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
     }
 
     private FakeNode node(String chainId) throws IOException {

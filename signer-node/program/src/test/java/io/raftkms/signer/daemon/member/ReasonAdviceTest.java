@@ -52,7 +52,6 @@ class ReasonAdviceTest {
             case CONFLICT -> "audit conflicts";
             case BEYOND_JUMP_LIMIT, UNCONFIRMED -> "state raise";
             case GUESSED -> "state free";
-            case UPGRADE_NOT_FINAL -> "cluster finalize-upgrade";
             case RELAY_LACKS_CHAIN -> "cluster cert renew";
             case WRONG_CHAIN,
                     SEVERAL_KEYS,

@@ -4,8 +4,6 @@ import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.Step;
@@ -45,7 +43,6 @@ class RelayedRpcTest {
     @Test
     void aChainIsTakenOverAndWatchedThroughItsRelay() throws Exception {
         scene = new StatusScene(directory, 3, "--relay node").start();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         String key = scene.report("a").answering().get(0).facts().keys().get(0).publicKey();
         int port = ((InetSocketAddress) scene.node().address()).getPort();
         rpc = new FakeNode(

@@ -85,7 +85,7 @@ class SimulatedNetworksTest {
                 chains.add(configure(network, observer));
             }
             members.start(members.names());
-            members.finalizeUpgrade();
+            members.awaitEqualLedgers();
             for (Chain chain : chains) {
                 members.commit(new Command.Enrol(chain.key(), new Enrolment.NewChain(DIRECT_HEIGHT)));
             }

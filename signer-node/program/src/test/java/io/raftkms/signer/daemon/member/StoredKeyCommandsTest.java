@@ -55,7 +55,6 @@ class StoredKeyCommandsTest {
     void startThreeMembers() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
         a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(new StringWriter()));
-        new ChainClient(a, false).upgradeIfDue();
     }
 
     @AfterEach

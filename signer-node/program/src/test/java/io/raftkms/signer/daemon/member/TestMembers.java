@@ -11,7 +11,6 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -171,19 +170,11 @@ final class TestMembers implements AutoCloseable {
 
     /** Enrols the key on a new chain, and waits until all running members have applied this. */
     void enrol() throws Exception {
-        Command enrolment = new Command.Enrol(key(), new Enrolment.NewChain(1));
-        commit(new Command.FinalizeUpgrade(enrolment.firstVersion()));
-        commit(enrolment);
+        commit(new Command.Enrol(key(), new Enrolment.NewChain(1)));
         Awaitility.await()
                 .atMost(START)
                 .until(() -> running.values().stream()
                         .allMatch(one -> one.member().ledger().key(key()).isPresent()));
-    }
-
-    /** Gives the log the newest version, and waits until all running members have applied this. */
-    void finalizeUpgrade() throws Exception {
-        commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
-        awaitEqualLedgers();
     }
 
     void commit(Command command) throws Exception {
@@ -193,7 +184,7 @@ final class TestMembers implements AutoCloseable {
 
     /** Submits again after a change of leader, if the command is not in the log or has no effect the second time. */
     static Answer commit(Supplier<RunningMember> leader, Command command) {
-        boolean repeatable = command instanceof Command.Enrol || command instanceof Command.FinalizeUpgrade;
+        boolean repeatable = command instanceof Command.Enrol;
         Submission outcome = Awaitility.await()
                 .atMost(START)
                 .pollDelay(Duration.ZERO)

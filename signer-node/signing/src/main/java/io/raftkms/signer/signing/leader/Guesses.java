@@ -8,7 +8,6 @@ import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
@@ -252,7 +251,6 @@ public final class Guesses {
             boolean possible = !stopped
                     && conditions.mayGuess(key)
                     && release.allowsGuesses(key)
-                    && member.ledger().version() >= KnownVersions.firstWithGuesses()
                     && member.leadership().ready()
                     && nanoTime.getAsLong() - handoverNanos >= HANDOVER.toNanos()
                     && state.filter(one -> one.doubt().isEmpty() && !hasOfEarlierRun(one))

@@ -13,7 +13,6 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.network.Network;
@@ -219,12 +218,6 @@ public final class LeaderSigning {
             Network shown = asked.network();
             return Optional.of(Reason.wrongNetwork(
                     chain, shown, shown.equals(network) ? "the member or relay that serves the node" : asSubject()));
-        }
-        int needed = KnownVersions.firstWithSignBytesOfForks();
-        if (!asked.request().isStock()
-                && member.leadership().ready()
-                && member.ledger().version() < needed) {
-            return Optional.of(ReasonCode.UPGRADE_NOT_FINAL.because(network.title(), needed));
         }
         return network.violation(asked.request()).map(ReasonCode.INVALID_REQUEST::because);
     }

@@ -128,17 +128,6 @@ class NetworkSigningTest {
     }
 
     @Test
-    void undatedVoteWaitsForTheUpgrade() throws Exception {
-        Leader leader = new Leader(BERACHAIN, 3);
-        PrivvalRequest vote = BERACHAIN.node().asks(request(prevote(10)));
-        leader.refusal(vote, ReasonCode.UPGRADE_NOT_FINAL);
-
-        leader.cluster.commit(new Command.FinalizeUpgrade(4));
-
-        leader.signed(vote);
-    }
-
-    @Test
     void revealWaitsForAVoteNearItsHeight() throws Exception {
         Leader leader = new Leader(GREENFIELD, 4);
         SignRawBytes reveal = GREENFIELD.node().extras(CHAIN, 20).get(0);

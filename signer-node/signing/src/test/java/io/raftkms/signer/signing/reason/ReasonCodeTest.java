@@ -69,18 +69,8 @@ class ReasonCodeTest {
                 .startsWith("nothing to do");
         assertThat(sentence(code, situation(MEMBER, RpcSituation.NONE, RUNS, mark, true)))
                 .endsWith("raftkms state confirm -c " + FILE + " --chain-id one --rpc URL");
-        assertThat(sentence(code, situation(MEMBER, RpcSituation.NEEDS_UPGRADE, RUNS, mark, true)))
-                .endsWith("raftkms cluster finalize-upgrade -c " + FILE);
         assertThat(sentence(code, situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
                 .endsWith("--chain-waits");
-    }
-
-    @Test
-    void nodeConfirmsAMarkButNoJumpInAnOldLog() {
-        Situation old = situation(MEMBER, RpcSituation.NONE_AND_OLD_LOG, RUNS, HeightRoundStep.endOf(20), false);
-
-        assertThat(sentence(ReasonCode.UNCONFIRMED, old)).startsWith("nothing to do");
-        assertThat(sentence(ReasonCode.BEYOND_JUMP_LIMIT, old)).endsWith("raftkms cluster finalize-upgrade -c " + FILE);
     }
 
     @Test
