@@ -13,13 +13,10 @@ import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.config.NetworkSetting;
-import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The raftkms.toml of a new home. All paths in it are relative, or as another member has them, so that the home can be
@@ -332,52 +328,6 @@ public final class NewConfiguration {
             }
             throw new IOException("the configuration created from it has errors: "
                     + ((ConfigurationReading.Invalid) reading).problems().get(0).text());
-        }
-
-        /** Paths of the consensus keys in files; those inside the home are relative to it. */
-        Set<Path> keys() {
-            return configuration.keyFiles().stream()
-                    .map(key -> relative(key.path()))
-                    .collect(Collectors.toCollection(LinkedHashSet::new));
-        }
-
-        /** Paths of the share files; those inside the home are relative to it. */
-        List<Path> shares() {
-            return configuration.shareFiles().stream()
-                    .map(share -> relative(share.path()))
-                    .distinct()
-                    .toList();
-        }
-
-        /** Relative paths of the connection keys in the home that all members share, since a node admits only one. */
-        List<Path> sharedKeys() {
-            return NoiseIdentities.files(configuration).stream()
-                    .map(Derived::relative)
-                    .filter(file -> !file.isAbsolute() && !keys().contains(file))
-                    .toList();
-        }
-
-        /**
-         * Writes new connection keys, since each member has its own identity towards validator nodes, except for {@link
-         * #sharedKeys}. Writes none if the configuration names the file of a consensus key there: a new key in that file
-         * would be taken for the validator's.
-         */
-        void writeConnectionKeys(Path home, SecureRandom random) throws IOException {
-            Set<Path> files = configuration.validators().stream()
-                    .map(ValidatorSettings::secretKey)
-                    .filter(file -> file.startsWith(SOMEWHERE))
-                    .map(Derived::relative)
-                    .filter(file -> !keys().contains(file) && !sharedKeys().contains(file))
-                    .map(home::resolve)
-                    .collect(Collectors.toSet());
-            for (Path file : files) {
-                NewFiles.createDirectory(file.getParent());
-                HomeLayout.writeConnectionKey(file, random);
-            }
-        }
-
-        private static Path relative(Path file) {
-            return file.startsWith(SOMEWHERE) ? SOMEWHERE.relativize(file) : file;
         }
     }
 }
