@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
@@ -21,7 +22,6 @@ import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ProblemReport;
-import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Claims;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.Plan;
@@ -743,7 +743,7 @@ final class AdviceTrial {
     }
 
     private Claim files() {
-        return new Claim.FromFiles(List.of(new SignerFile("state.json", content(used.orElseThrow()), null)), true);
+        return new Claim.FromFiles(List.of(new SignerFile("state.json", content(used.orElseThrow()))), true);
     }
 
     private byte[] content(Path file) {

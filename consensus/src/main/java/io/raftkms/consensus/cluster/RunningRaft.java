@@ -85,6 +85,7 @@ final class RunningRaft {
     final LedgerStateMachine stateMachine;
     final DurableLog durable;
     final InProcessSubmission submission;
+    final LogMigration migration;
     final LeadershipTransfer transfer;
     final GroupChanges changes;
     final RaftConnections connections;
@@ -176,6 +177,11 @@ final class RunningRaft {
         transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, connections, silent);
         submission = new InProcessSubmission(
                 server, division, stateMachine, appenders.values(), member.calls, member.options.submitTimeout());
+        migration = new LogMigration(
+                member.options.oldestVersion(),
+                () -> stateMachine.ledger().version(),
+                () -> view.leadership(transfer.steppingDown()).ready(),
+                submission::submit);
         changes = new GroupChanges(
                 server, member.layout.groupId(), settings.self(), view, this::leadership, member.clients, silent);
         notices = new CommitNotices(division);
@@ -342,6 +348,7 @@ final class RunningRaft {
         // LeaderContact needs only one observation per election timeout, but a tick may be late.
         every(
                 budget.heartbeat(),
+                migration,
                 member.leadershipWatch,
                 submission::expireOverdue,
                 () -> view.observe(member.contact),
@@ -499,7 +506,7 @@ final class RunningRaft {
     }
 
     Leadership leadership() {
-        return view.leadership(transfer.steppingDown() || stall.isStalled());
+        return view.leadership(transfer.steppingDown() || stall.isStalled() || migration.isDue());
     }
 
     /**

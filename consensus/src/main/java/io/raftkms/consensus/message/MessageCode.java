@@ -698,30 +698,6 @@ public enum MessageCode implements ProblemCode {
             "A witness holds no key and is trusted less than other members. On a witness, you cannot run commands"
                     + " that allow a key to sign, that export a signature, or that add a member.",
             "Run the command on a member that holds the key."),
-    GROWTH_REFUSED(
-            2709,
-            ExitCode.REFUSED,
-            "Cannot grow this cluster",
-            "The cluster, its keys or its configuration do not meet the requirements of `raftkms cluster grow`. The"
-                    + " command stopped before it sealed any key.",
-            "Fix the cause shown in the message, and run the command again."),
-    GROWTH_SEALED_BEFORE(
-            2710,
-            ExitCode.REFUSED,
-            "Key was already sealed",
-            "The key was sealed before this command ran. Another signer may have used the key since then.",
-            "In raftkms.toml, remove the chain that uses the sealed key. Then run the command again. To use the key"
-                    + " again later, import the state file of the signer that used it last. See"
-                    + " docs/chains.md#move-a-validator-out."),
-    GROWTH_OTHER_DIRECTORY(
-            2711,
-            ExitCode.REFUSED,
-            "Output directory does not match",
-            "The --out directory was modified, or was created for a different cluster or member"
-                    + " list. `raftkms cluster grow` can reuse only a directory that it created for the"
-                    + " same cluster and members.",
-            "Specify the same members as in the first run, or use a different --out directory. Shred"
-                    + " home directories that you no longer need, because they contain keys."),
     MEMBER_REMOVED(
             2706,
             ExitCode.UNSAFE,
@@ -1004,7 +980,7 @@ public enum MessageCode implements ProblemCode {
             ExitCode.REFUSED,
             "Key has signed before",
             "The high-water mark that you gave may be too low, so the key could sign some heights a second time. You"
-                    + " can get this error after `raftkms cluster recover`, after `raftkms cluster grow`, or after"
+                    + " can get this error after `raftkms cluster recover`, after an unfinished growth, or after"
                     + " this member lost its data/ directory. Nothing was enrolled.",
             "Run the command shown in the message. The message may show a height from signed.json, the member's"
                     + " record of how far the key may have signed. Never set --height below that height. The"
@@ -1106,7 +1082,7 @@ public enum MessageCode implements ProblemCode {
             "You are recovering only from bundles. A bundle cannot show whether a key was later"
                     + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
             "Check which keys you have moved out of the cluster since you exported the newest bundle. `raftkms"
-                    + " chain remove`, `raftkms state export --chain-id CHAIN_ID --final` and `raftkms cluster grow` move"
+                    + " chain remove` and `raftkms state export --chain-id CHAIN_ID --final` move"
                     + " keys out. For each moved key, add --sealed-since CHAIN-ID. If no key was moved, add --sealed-since"
                     + " none. If you are not sure, add --chain-id, --rpc and --watch-blocks to check whether the key is"
                     + " still signing on that chain."),

@@ -30,7 +30,7 @@ final class KeyReaders {
 
     /** These classes hold a secret, serialize one, or read a key file without {@code SecretFile}. */
     private static final Set<String> SOURCES =
-            names("SecretSeed KeyShare ExpandedKey KeyPayload SecretFile KeySender InvitedHost GrowthHomes");
+            names("SecretSeed KeyShare ExpandedKey KeyPayload SecretFile KeySender InvitedHost");
 
     /** These classes move or parse any bytes, and keys are among them. Their other callers get no key. */
     private static final Set<String> CARRIERS = names("""

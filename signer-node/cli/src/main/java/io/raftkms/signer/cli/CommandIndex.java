@@ -172,8 +172,7 @@ public final class CommandIndex {
                         "Manage relays, certificates and key shares",
                         new Entry("relay", "Admit, retire and revoke relays"),
                         new Entry("cert", "Show and renew the members' certificates"),
-                        new Entry("shares", "Refresh and repair key shares, or change the threshold")),
-                task("Expand", new Entry("grow", "Expand a single member to a cluster")));
+                        new Entry("shares", "Refresh and repair key shares, or change the threshold")));
     }
 
     private static List<Task> relayTasks() {

@@ -62,7 +62,6 @@ final class Readers {
             entry("signer.program.TrainingRun", "a configuration that it has just written"),
             entry("signer.operator.state.StateImport", "hands the bytes to StateFile"),
             entry("signer.cli.options.ExitOptions", "hands the bytes to StateFile"),
-            entry("signer.operator.growth.GrowthHomes", "copies the member's own key files"),
             entry("signer.marks.export.SignedBundle", "hands the bytes to SignedStatement and Bundle"),
             entry("signer.operator.state.ExportFile", "hands the bytes to StateFile"),
             entry(
@@ -78,8 +77,6 @@ final class Readers {
             entry("signer.home.relay.SavedKeys", "the relay's own list, handed to AdminJson"),
             entry("signer.home.relay.SavedChains", "the relay's own list, handed to AdminJson"),
             entry("signer.daemon.admin.RevokedRelays", "lines that must be names of relays"),
-            entry("signer.operator.growth.Growth", "hands the bytes to AdminJson"),
-            entry("signer.operator.growth.Handover", "hands the bytes to AdminJson"),
             entry("signer.cli.join.JoinCommand", "hands the bytes to InvitationText"),
             entry("signer.operator.join.HostJoin", "hands the bytes to ConfigurationFile"),
             entry("signer.operator.homes.InvitedHome", "copies key files, with a limit, and compares their hashes"),

@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.api;
 
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,49 +23,6 @@ public record PlanRequest(
         List<String> stated,
         Map<String, Reply> replies,
         ShownPosition found) {
-    /**
-     * The mark that the operator claims. Without a first height, a position, files or a raise, the mark comes from the chain's height.
-     *
-     * @param initialHeight of a new chain
-     * @param raise whether the mark of an enrolled key is to rise
-     */
-    public record Wanted(
-            boolean takeOver,
-            Long initialHeight,
-            LedgerReport.Mark position,
-            List<SignerFile> files,
-            boolean raise,
-            Long chainHeight) {
-        public Wanted {
-            files = files == null ? List.of() : List.copyOf(files);
-        }
-
-        public static Wanted newChain(long initialHeight) {
-            return new Wanted(false, initialHeight, null, List.of(), false, null);
-        }
-
-        public static Wanted firstMark(HeightRoundStep at) {
-            return new Wanted(false, null, LedgerReport.Mark.of(at), List.of(), false, null);
-        }
-
-        public static Wanted higherMark(Optional<HeightRoundStep> at) {
-            return new Wanted(false, null, at.map(LedgerReport.Mark::of).orElse(null), List.of(), true, null);
-        }
-
-        public static Wanted fromFiles(List<SignerFile> files, boolean mayRaise) {
-            return new Wanted(false, null, null, files, mayRaise, null);
-        }
-
-        /** @param stated null if the operator has given no height */
-        public static Wanted fromChain(Long stated) {
-            return new Wanted(false, null, null, List.of(), false, stated);
-        }
-
-        public Wanted asTakeOver() {
-            return new Wanted(true, initialHeight, position, files, raise, chainHeight);
-        }
-    }
-
     /**
      * The nodes that the operator has named.
      *

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * What a member knows about its chains beyond the ledger and the links. The JSON form is final: fields may be added, but
  * never changed or removed.
  *
- * @param confirmations whether the version of the log lets RPC confirm a mark
+ * @param confirmations whether the version of the log lets RPC confirm a mark; only 0.3.1 reads this
  * @param observed what RPC shows; empty except on the leader
  * @param notEnrolled the member's keys that the ledger does not have
  * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its

@@ -224,11 +224,7 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     private Situation situation(Holder holder, OptionalLong haltedAt) {
-        // An older leader reports nothing about chains.
-        boolean oldLog = report.leading().isPresent() && !report.ofLeader().confirmations();
-        RpcSituation withRpc = oldLog ? RpcSituation.NEEDS_UPGRADE : RpcSituation.CONFIRMS;
-        RpcSituation withoutRpc = oldLog ? RpcSituation.NONE_AND_OLD_LOG : RpcSituation.NONE;
-        RpcSituation rpc = chain.isWatched() ? withRpc : withoutRpc;
+        RpcSituation rpc = chain.isWatched() ? RpcSituation.CONFIRMS : RpcSituation.NONE;
         Situation situation = new Situation(chain.id(), ConfigurationPaths.ofSelf(report), holder, rpc, haltedAt);
         return chain.isDefined() ? situation.ofDefinedChain() : situation;
     }

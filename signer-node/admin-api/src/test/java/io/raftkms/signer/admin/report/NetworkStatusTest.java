@@ -37,7 +37,6 @@ class NetworkStatusTest {
     private String chain = "chain-1";
     private String publicKey = "11".repeat(32);
     private String prefix;
-    private boolean finalized = true;
     private boolean defined;
     private String keyState = "enrolled";
     private final Map<String, String> settings = new HashMap<>();
@@ -88,19 +87,11 @@ class NetworkStatusTest {
     }
 
     @Test
-    void rollingUpgradeStaysReadyWhileVotesAreSigned() {
+    void mismatchUnderWhichVotesAreSignedIsNotReadyButLosesNoVote() {
         chain = "celestia";
-        finalized = false;
         links.put("a", link("admitted", 500L, null, "celestia"));
 
-        for (Set<String> notUpgraded : List.of(Set.of("b"), Set.<String>of())) {
-            older.clear();
-            older.addAll(notUpgraded);
-            assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
-            assertThat(report().assessment().unready()).isEmpty();
-            assertThat(report().assessment().lostVotes()).isEmpty();
-        }
-        finalized = true;
+        assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
         assertThat(report().assessment().unready()).isPresent();
         assertThat(report().assessment().lostVotes()).isEmpty();
         assertThat(report().health().healthy()).isTrue();
@@ -444,7 +435,7 @@ class NetworkStatusTest {
         boolean leads = name.equals("a");
         boolean has = !withoutChain.contains(name);
         ChainFacts chains = new ChainFacts(
-                finalized,
+                true,
                 observed,
                 List.of(),
                 List.of(),

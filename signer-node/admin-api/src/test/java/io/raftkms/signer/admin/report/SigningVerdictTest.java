@@ -70,7 +70,7 @@ class SigningVerdictTest {
 
         assertThat(report.sentence())
                 .startsWith("NOT SIGNING: every vote of chain-1 is refused: height is too far above the last one: asked"
-                        + " 5000000/0/prevote, last height 0: the chain can confirm the jump in height only after")
+                        + " 5000000/0/prevote, last height 0: nothing to do: the jump in height will be confirmed")
                 .doesNotContain("state raise");
         assertThat(report.verdict().headline())
                 .isEqualTo(

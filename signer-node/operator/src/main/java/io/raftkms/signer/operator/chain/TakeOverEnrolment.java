@@ -5,12 +5,16 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
@@ -82,13 +86,14 @@ final class TakeOverEnrolment {
         if (!files.isEmpty()) {
             return fromFiles(read(), options.stated(), steps);
         }
-        PlanRequest.Wanted wanted = options.initialHeight()
-                .map(PlanRequest.Wanted::newChain)
-                .orElseGet(() -> PlanRequest.Wanted.fromChain(options.height().orElse(null)));
+        Claim.NewMark claim = options.initialHeight().isPresent()
+                ? new Claim.FirstMark(Arguments.usage(
+                        () -> new Enrolment.NewChain(options.initialHeight().get())))
+                : new Claim.ChainHeight(options.height());
         boolean waits = options.states(Statement.CHAIN_WAITS) && keys().allMatch(this::mayStillWait);
 
         EnrolmentReport report = change().showing(steps)
-                .run(request(wanted.asTakeOver(), without(Statement.CHAIN_WAITS))
+                .run(request(Wanted.inTakeOver(claim), without(Statement.CHAIN_WAITS))
                         .statingIf(waits, Statement.NO_STATE_FILE));
         return waits && !run.dryRun() ? raise(options.height().map(HeightRoundStep::endOf), options.stated()) : report;
     }
@@ -183,7 +188,7 @@ final class TakeOverEnrolment {
 
     private PlanRequest opening() {
         return files.isEmpty()
-                ? request(PlanRequest.Wanted.higherMark(Optional.empty()), suspectedHalt)
+                ? request(Wanted.of(new Claim.HigherMark(Optional.empty())), suspectedHalt)
                 : request(read(), suspectedHalt);
     }
 
@@ -212,14 +217,14 @@ final class TakeOverEnrolment {
     }
 
     private PlanRequest request(StateImport read, Set<Statement> stated) {
-        return request(read.wanted(true).asTakeOver(), stated);
+        return request(Wanted.inTakeOver(read.claim(true)), stated);
     }
 
     private EnrolmentReport raise(Optional<HeightRoundStep> floor, Set<Statement> stated) {
-        return change().run(request(PlanRequest.Wanted.higherMark(floor), stated));
+        return change().run(request(Wanted.of(new Claim.HigherMark(floor)), stated));
     }
 
-    private PlanRequest request(PlanRequest.Wanted wanted, Set<Statement> stated) {
+    private PlanRequest request(Wanted wanted, Set<Statement> stated) {
         return PlanRequest.of(id, publicKey, wanted, options.rpc())
                 .stating(stated)
                 .dryRunIf(run.dryRun());

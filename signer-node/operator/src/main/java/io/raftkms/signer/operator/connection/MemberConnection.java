@@ -11,7 +11,6 @@ import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ReloadReport;
-import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -133,15 +132,6 @@ public final class MemberConnection implements AutoCloseable {
             return bundle.isDue() ? bundle.line(ledger().keys(), configuration, now) : Optional.empty();
         } catch (CommandException noAnswer) {
             return Optional.empty();
-        }
-    }
-
-    /** Performs the cluster's first upgrade if it is due, and waits until this member has applied it after the leader. */
-    public void upgradeIfDue() {
-        if (get(AdminRoute.DEFINITIONS).upgradeDue()) {
-            onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
-            poller.start(LEADER_WAIT, CHECK_INTERVAL)
-                    .until(() -> !get(AdminRoute.DEFINITIONS).upgradeDue());
         }
     }
 

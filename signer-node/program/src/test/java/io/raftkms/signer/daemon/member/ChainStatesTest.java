@@ -17,7 +17,6 @@ import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -135,7 +134,6 @@ class ChainStatesTest {
     @Produces(ChainState.PREPARED)
     void preparedChainLeavesTheClusterReady() throws Exception {
         single().signing();
-        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         String key = scene.key().key().publicKey().hex();
 
         scene.define(new ChainDraft("chain-2", key, null).definition());

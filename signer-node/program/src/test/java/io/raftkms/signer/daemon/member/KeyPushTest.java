@@ -79,7 +79,6 @@ class KeyPushTest {
     void startThreeMembers() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
         a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(listing));
-        new ChainClient(a, false).upgradeIfDue();
     }
 
     @AfterEach

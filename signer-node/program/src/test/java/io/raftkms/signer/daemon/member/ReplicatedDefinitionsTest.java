@@ -58,7 +58,7 @@ class ReplicatedDefinitionsTest {
     void everyMemberGetsAChangeAndKeepsItAgainstAReplayAndAForgery() throws Exception {
         try (TestMembers members = new TestMembers(directory, 3, List.of())) {
             members.start(members.names());
-            members.finalizeUpgrade();
+            members.awaitEqualLedgers();
             List<String> followers = new ArrayList<>(members.names());
             followers.remove(members.leader());
             Definitions asked = members.member(followers.get(0)).definitions();
@@ -98,7 +98,7 @@ class ReplicatedDefinitionsTest {
     void manyChainsChangeTogetherAndAreSignedAgainWhenTheirSignerIsRemoved() throws Exception {
         try (TestMembers members = new TestMembers(directory, 3, List.of())) {
             members.start(members.names());
-            members.finalizeUpgrade();
+            members.awaitEqualLedgers();
             List<String> others = new ArrayList<>(members.names());
             others.remove(members.leader());
             String signer = others.get(0);

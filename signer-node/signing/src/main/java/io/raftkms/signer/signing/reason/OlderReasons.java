@@ -38,7 +38,6 @@ public final class OlderReasons {
             row("height \\d+ is above max_height", ReasonCode.ABOVE_MAX_HEIGHT),
             row("chain \\S+ has a node of ", ReasonCode.WRONG_NETWORK),
             row("the raw bytes of \\S+ belong to a height", ReasonCode.RAW_BYTES_TOO_EARLY),
-            row("the votes of .* need log entries", ReasonCode.UPGRADE_NOT_FINAL),
             row("raw bytes are not signed", ReasonCode.RAW_BYTES_OFF),
             row("the request is invalid|the(se)? raw bytes |.*; asked for ", ReasonCode.INVALID_REQUEST),
             row("(.* bytes to sign, and )?the key is in ", ReasonCode.KEY_CANNOT_SIGN),

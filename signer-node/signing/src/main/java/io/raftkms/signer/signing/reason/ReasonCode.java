@@ -59,7 +59,7 @@ public enum ReasonCode {
     BEYOND_JUMP_LIMIT(
             "the node asks for a height far above the mark",
             "height is too far above the high-water mark",
-            s -> confirming("the jump in height", false, s)),
+            s -> confirming("the jump in height", s)),
     MALFORMED(
             "the request is malformed",
             "sign bytes do not decode to this chain and position",
@@ -67,7 +67,7 @@ public enum ReasonCode {
     UNCONFIRMED(
             "the mark is unconfirmed",
             "the chain has not confirmed the high-water mark yet",
-            s -> confirming("the mark", true, s)),
+            s -> confirming("the mark", s)),
     GUESSED(
             "a previous leader may have signed a different vote at this position",
             "another vote was reserved at this position by a previous leader and may have been signed",
@@ -112,10 +112,6 @@ public enum ReasonCode {
             "the mark was lowered, and no other node has reached height %s",
             s -> Advice.of("if the chain was reset or rolled back, stop this node, and reset it too; if the chain is at"
                     + " this height, start another node, or wait up to ten minutes and restart this node")),
-    UPGRADE_NOT_FINAL(
-            "this chain needs a newer Raft log format than the cluster uses",
-            "the votes of %s need log entries of version %s, but this cluster still writes an older version",
-            s -> Advice.of("upgrade all members, then run: ", Remedy.run("cluster finalize-upgrade"))),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",
@@ -348,10 +344,8 @@ public enum ReasonCode {
 
     /**
      * Returns the advice for an unconfirmed mark or a jump beyond the limit. The chain confirms both in the same ways.
-     *
-     * @param byNodeInOldLog whether the node's requests are sufficient even if the log version is below 4
      */
-    private static Advice confirming(String what, boolean byNodeInOldLog, Situation s) {
+    private static Advice confirming(String what, Situation s) {
         if (s.haltedAt().isPresent()) {
             long height = s.haltedAt().getAsLong();
             return Advice.of(
@@ -365,10 +359,6 @@ public enum ReasonCode {
                 + " will be confirmed when the node requests precommits for two blocks" + " in a row");
         return switch (s.rpc()) {
             case CONFIRMS -> Advice.of("nothing to do: the chain's RPC will confirm " + what + " in about two blocks");
-            case NEEDS_UPGRADE ->
-                Advice.of(
-                        "to let the chain's RPC confirm " + what + ", upgrade all members and then run: ",
-                        Remedy.run("cluster finalize-upgrade"));
             case NONE ->
                 s.request().onlyNil()
                         ? Advice.of(
@@ -376,14 +366,6 @@ public enum ReasonCode {
                                         + "; run this command with the URL" + " of a node's RPC endpoint: ",
                                 Remedy.run("state confirm").chain(s.chainId()).with("--rpc", Placeholder.URL))
                         : byNode;
-            case NONE_AND_OLD_LOG ->
-                byNodeInOldLog && !s.request().onlyNil()
-                        ? byNode
-                        : Advice.of(
-                                "the chain can confirm " + what
-                                        + " only after the cluster upgrade is finalized; upgrade"
-                                        + " all members, then run: ",
-                                Remedy.run("cluster finalize-upgrade"));
         };
     }
 
