@@ -19,6 +19,11 @@
       <groupId>io.raftkms</groupId>
       <artifactId>raftkms-admin-api</artifactId>
     </dependency>
+    <!-- The WebSocket to a node. Vert.x needs this jar anyway. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
     <!-- Fixtures of the tests of lower modules. -->
     <dependency>
       <groupId>io.raftkms</groupId>

@@ -1,57 +1,69 @@
 package io.raftkms.signer.marks.rpc;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequestEncoder;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakerFactory;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.io.HttpHost;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A WebSocket (RFC 6455) to a node, with limits on everything that it reads. Java's own client cannot be used: it collects
- * the body of a refused handshake without a limit on size or time.
+ * A WebSocket (RFC 6455) to a node, with limits on everything that it reads. Netty's codecs speak the protocol. The
+ * clients of Java and Vert.x cannot be used: they collect the body of a refused handshake without a limit on size.
  *
- * <p>One thread uses it, and its calls block. Any thread may {@link #close} it, which ends them.
+ * <p>One thread uses it, and its calls block. So a node can keep no thread busy that others need. Any thread
+ * may {@link #close} it, which ends the calls.
  */
 final class NodeSocket implements AutoCloseable {
     /** For the head of the handshake's response, and for a message. */
     static final int MAX_BYTES = 16 * 1024;
 
-    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
-    private static final int SWITCHING = 101;
-    private static final int BLANK_LINE = 0x0d0a0d0a;
-    private static final int KEY_BYTES = 16;
-    private static final int MASK_BYTES = 4;
-
-    private static final int LAST = 0x80;
-    private static final int MASKED = 0x80;
-    private static final int CONTINUATION = 0;
-    private static final int TEXT = 1;
-    private static final int CLOSE = 8;
-    private static final int PING = 9;
-    private static final int PONG = 10;
-    private static final int LENGTH_IN_TWO_BYTES = 126;
-    private static final int LENGTH_IN_EIGHT_BYTES = 127;
-
     private final Socket plain = new Socket();
-    private final SecureRandom random = new SecureRandom();
+    private final EmbeddedChannel codecs = new EmbeddedChannel(
+            new HttpRequestEncoder(),
+            new HttpResponseDecoder(new HttpDecoderConfig().setMaxHeaderSize(MAX_BYTES)),
+            new WebSocket13FrameDecoder(WebSocketDecoderConfig.newBuilder()
+                    .expectMaskedFrames(false)
+                    .maxFramePayloadLength(MAX_BYTES)
+                    .closeOnProtocolViolation(false)
+                    .build()));
     private final ByteArrayOutputStream message = new ByteArrayOutputStream();
-    private DataInputStream in;
+    private InputStream in;
     private OutputStream out;
 
     /** @param base as for {@link NodeRpc} */
@@ -62,17 +74,29 @@ final class NodeSocket implements AutoCloseable {
         plain.connect(new InetSocketAddress(host.name(), port), (int) NodeHttp.CONNECT.toMillis());
         plain.setTcpNoDelay(true);
         Socket socket = secure ? secured(host.name().replaceAll("[\\[\\]]", ""), port, authorities) : plain;
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        in = socket.getInputStream();
         out = socket.getOutputStream();
-        String path = URI.create(base.toASCIIString()).getRawPath().replaceAll("/+$", "");
-        out.write(("GET " + path + "/websocket HTTP/1.1\r\nHost: " + host
-                        + "\r\nUser-Agent: raftkms\r\nConnection: Upgrade\r\nUpgrade: websocket"
-                        + "\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: "
-                        + Base64.getEncoder().encodeToString(random(KEY_BYTES)) + "\r\n\r\n")
-                .getBytes(StandardCharsets.US_ASCII));
-        int status = readStatus();
-        if (status != SWITCHING) {
-            throw new UnusableAnswerException("/websocket returned HTTP status " + status);
+        // The garbage collector frees these buffers, so none has to be released.
+        codecs.config().setAllocator(new UnpooledByteBufAllocator(false, true));
+
+        URI address = URI.create(base.toASCIIString().replaceAll("/+$", "") + "/websocket");
+        HttpHeaders headers =
+                new DefaultHttpHeaders().add("Host", host.toString()).add("User-Agent", "raftkms");
+        ChannelFuture unused = WebSocketClientHandshakerFactory.newHandshaker(
+                        address, WebSocketVersion.V13, null, false, headers, MAX_BYTES, true, false, -1, false, false)
+                .handshake(codecs);
+        flush();
+        codecs.pipeline().remove(HttpRequestEncoder.class);
+        // The headers are not needed: the node proves itself with the first message.
+        HttpResponse response = next(HttpResponse.class);
+        if (response.decoderResult().isFailure()) {
+            throw response.decoderResult().cause() instanceof TooLongFrameException
+                    ? tooLong()
+                    : new ProtocolException("no HTTP response");
+        }
+        if (!response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
+            throw new UnusableAnswerException(
+                    "/websocket returned HTTP status " + response.status().code());
         }
     }
 
@@ -86,85 +110,75 @@ final class NodeSocket implements AutoCloseable {
         return socket;
     }
 
-    /** The headers are not needed: the node proves itself with the first message. */
-    private int readStatus() throws IOException {
-        StringBuilder head = new StringBuilder();
-        int lastFour = 0;
-        while (lastFour != BLANK_LINE) {
-            requireShort(head.length() + 1L);
-            int next = in.readUnsignedByte();
-            lastFour = (lastFour << Byte.SIZE) | next;
-            head.append((char) next);
-        }
-        Matcher line = STATUS_LINE.matcher(head);
-        if (!line.lookingAt()) {
-            throw new ProtocolException("no status line");
-        }
-        return Integer.parseInt(line.group(1));
-    }
-
     void send(String text) throws IOException {
-        send(TEXT, text.getBytes(StandardCharsets.UTF_8));
+        codecs.writeOutbound(new TextWebSocketFrame(text));
+        flush();
     }
 
     /** Reads one frame, and answers it if it is a ping. Returns the message that the frame completes. */
     Optional<byte[]> read() throws IOException {
-        int first = in.readUnsignedByte();
-        int second = in.readUnsignedByte();
-        int kind = first & ~LAST;
-        if ((second & MASKED) != 0) {
-            throw notText();
-        }
-        long length = switch (second) {
-            case LENGTH_IN_TWO_BYTES -> in.readUnsignedShort();
-            case LENGTH_IN_EIGHT_BYTES -> in.readLong();
-            default -> second;
-        };
-        requireShort(length);
-        byte[] payload = new byte[(int) length];
-        in.readFully(payload);
-        switch (kind) {
-            case TEXT, CONTINUATION -> {
-                requireShort(message.size() + length);
-                message.writeBytes(payload);
-                if ((first & LAST) != 0) {
-                    byte[] whole = message.toByteArray();
-                    message.reset();
-                    return Optional.of(whole);
-                }
+        WebSocketFrame frame = next(WebSocketFrame.class);
+        if (frame instanceof TextWebSocketFrame || frame instanceof ContinuationWebSocketFrame) {
+            message.writeBytes(ByteBufUtil.getBytes(frame.content()));
+            if (message.size() > MAX_BYTES) {
+                throw tooLong();
             }
-            case PING -> send(PONG, payload);
-            case PONG -> {}
-            case CLOSE -> throw new UnusableAnswerException("the node closed the websocket");
-            default -> throw notText();
+            if (frame.isFinalFragment()) {
+                byte[] whole = message.toByteArray();
+                message.reset();
+                return Optional.of(whole);
+            }
+        } else if (frame instanceof PingWebSocketFrame) {
+            codecs.writeOutbound(new PongWebSocketFrame(frame.content()));
+            flush();
+        } else if (frame instanceof CloseWebSocketFrame) {
+            throw new UnusableAnswerException("the node closed the websocket");
+        } else if (!(frame instanceof PongWebSocketFrame)) {
+            throw notText();
         }
         return Optional.empty();
     }
 
-    private void send(int kind, byte[] payload) throws IOException {
-        ByteBuffer frame = ByteBuffer.allocate(2 + Short.BYTES + MASK_BYTES + payload.length);
-        frame.put((byte) (LAST | kind)).put((byte) (MASKED | Math.min(payload.length, LENGTH_IN_TWO_BYTES)));
-        if (payload.length >= LENGTH_IN_TWO_BYTES) {
-            frame.putShort((short) payload.length);
+    /** Reads from the socket until the codecs deliver a value of this type. */
+    private <T> T next(Class<T> type) throws IOException {
+        int received = 0;
+        while (true) {
+            Object decoded = codecs.readInbound();
+            if (type.isInstance(decoded)) {
+                return type.cast(decoded);
+            }
+            if (decoded == null) {
+                // The codecs pass over some input, such as empty lines, without counting it.
+                if (received > 2 * MAX_BYTES) {
+                    throw tooLong();
+                }
+                received += receive();
+            }
         }
-        byte[] mask = random(MASK_BYTES);
-        frame.put(mask);
-        for (int i = 0; i < payload.length; i++) {
-            frame.put((byte) (payload[i] ^ mask[i % MASK_BYTES]));
-        }
-        out.write(frame.array(), 0, frame.position());
     }
 
-    private byte[] random(int length) {
-        byte[] bytes = new byte[length];
-        random.nextBytes(bytes);
-        return bytes;
+    private int receive() throws IOException {
+        byte[] bytes = new byte[MAX_BYTES / 4];
+        int length = in.read(bytes);
+        if (length < 0) {
+            throw new EOFException();
+        }
+        try {
+            codecs.writeInbound(Unpooled.wrappedBuffer(bytes, 0, length));
+            return length;
+        } catch (CorruptedWebSocketFrameException e) {
+            throw e.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG) ? tooLong() : notText();
+        }
     }
 
-    private static void requireShort(long length) throws IOException {
-        if (length < 0 || length > MAX_BYTES) {
-            throw new UnusableAnswerException("a websocket message has more than " + MAX_BYTES + " bytes");
+    private void flush() throws IOException {
+        for (ByteBuf bytes = codecs.readOutbound(); bytes != null; bytes = codecs.readOutbound()) {
+            out.write(ByteBufUtil.getBytes(bytes));
         }
+    }
+
+    private static IOException tooLong() {
+        return new UnusableAnswerException("a websocket message has more than " + MAX_BYTES + " bytes");
     }
 
     private static IOException notText() {

@@ -52,7 +52,11 @@ class ProposalEventsTest {
         return Stream.of(
                 Arguments.of("HTTP/1.1 200 OK\r\n\r\n", "body", "status 200"),
                 Arguments.of("HTTP/1.1 101 OK\r\n", "A: b\r\n", tooLong),
-                Arguments.of(ACCEPTED + "\u0081\u007f", "\u00ff", tooLong),
+                Arguments.of("", "\r\n", tooLong),
+                Arguments.of(ACCEPTED + "\u0081\u007f", "\u0001", tooLong),
+                Arguments.of(ACCEPTED + "\u0081\u007f", "\u00ff", "other than text"),
+                Arguments.of(ACCEPTED + "\u0001\u0000", "\u0000\u0000", ProposalEvents.MOST_FRAMES + " messages"),
+                Arguments.of("HTTP/1.1 302 Found\r\nLocation: /other\r\n\r\n", "body", "status 302"),
                 Arguments.of(ACCEPTED + "\u0001\u0000", "\u0000d" + "x".repeat(100), tooLong),
                 Arguments.of(ACCEPTED, "\u0082\u0000", "other than text"),
                 Arguments.of(ACCEPTED, "\u0089\u0000", ProposalEvents.MOST_FRAMES + " messages"));
