@@ -24,6 +24,11 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
+    <!-- Its reader honors a byte order mark. The core parses no YAML. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
     <!-- BLS12-381 by blst, the C library that CometBFT uses: far faster than Bouncy Castle, and its secrets can be wiped. -->
     <dependency>
       <groupId>tech.pegasys</groupId>

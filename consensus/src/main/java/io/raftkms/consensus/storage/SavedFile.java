@@ -1,9 +1,9 @@
 package io.raftkms.consensus.storage;
 
+import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,15 +30,19 @@ public final class SavedFile {
 
     /** See {@link SavedText#text}. */
     public static String text(Path file) throws IOException {
+        return text(file, MAX_BYTES);
+    }
+
+    public static String text(Path file, int maxBytes) throws IOException {
         try {
-            return SavedText.text(bytes(file, MAX_BYTES));
-        } catch (CharacterCodingException e) {
-            throw new IOException(file + " is not UTF-8 or UTF-16 text", e);
+            return SavedText.text(bytes(file, maxBytes));
+        } catch (NotTextException e) {
+            throw new IOException(file + " is not readable text: " + e.getMessage(), e);
         }
     }
 
     /** See {@link SavedText#lines}. */
     public static List<String> lines(Path file) throws IOException {
-        return SavedText.lines(bytes(file, MAX_BYTES));
+        return SavedText.lines(text(file));
     }
 }

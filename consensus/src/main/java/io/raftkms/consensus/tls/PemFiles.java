@@ -20,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1InputStream;
 
 /** Reads certificates and private keys from PEM files. */
 public final class PemFiles {
@@ -59,7 +60,6 @@ public final class PemFiles {
     public static List<X509Certificate> certificatesIn(byte[] saved) {
         // No text begins like a long sequence, because the second byte is not valid UTF-8.
         if (saved.length > 1 && saved[0] == ASN1_SEQUENCE && (saved[1] & 0xc0) == 0x80) {
-            CERTIFICATES.requireShallow(saved);
             return parsed(saved);
         }
         return CERTIFICATES.in(saved).stream()
@@ -75,6 +75,7 @@ public final class PemFiles {
                     || new String(asn1, StandardCharsets.ISO_8859_1).contains("-----BEGIN")) {
                 throw new CertificateException("not an ASN.1 sequence");
             }
+            requireShallow(asn1);
             List<X509Certificate> found =
                     CertificateFactory.getInstance("X.509")
                             .generateCertificates(new ByteArrayInputStream(asn1))
@@ -85,6 +86,17 @@ public final class PemFiles {
             return found;
         } catch (CertificateException e) {
             throw new IllegalArgumentException("a damaged certificate: a part of it is missing or has changed", e);
+        }
+    }
+
+    /** Java's parser needs stack for each level of nesting. Bouncy Castle's has a limit, so it reads first. */
+    private static void requireShallow(byte[] asn1) throws CertificateException {
+        try (ASN1InputStream values = new ASN1InputStream(asn1)) {
+            while (values.available() > "\r\n".length()) {
+                values.readObject();
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new CertificateException("not ASN.1, or nested too deep", e);
         }
     }
 

@@ -107,7 +107,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             if (ciphertext.isEmpty() || ciphertext.size() % ScryptAes.BLOCK != 0) {
                 throw damaged("a truncated key");
             }
-            return new EncryptedKeyFile(encryption, ciphertext, publicKey(SavedText.lenientText(content)));
+            return new EncryptedKeyFile(encryption, ciphertext, publicKey(SavedText.text(content)));
         } catch (IOException | RuntimeException e) {
             // Bouncy Castle has no specific exception for input that it cannot parse.
             throw damaged("damaged content inside the base64 text");

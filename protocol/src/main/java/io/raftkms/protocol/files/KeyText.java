@@ -124,6 +124,9 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
             if (text.length == 0) {
                 return "only whitespace";
             }
+            if (indexOf(text, new byte[1]) >= 0) {
+                return "binary data, or UTF-16 without a byte order mark";
+            }
             if (EncryptedKeyFile.isEncryptedKey(text)) {
                 return "an encrypted private key";
             }

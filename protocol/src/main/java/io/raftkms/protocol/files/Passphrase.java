@@ -41,6 +41,25 @@ public final class Passphrase implements Destroyable, AutoCloseable {
     }
 
     /**
+     * Like {@link SavedText#plain}, for a passphrase file. Stored keys are encrypted with the result, so it can never
+     * change: a file without a byte order mark is UTF-16 if most of its characters are then ASCII.
+     */
+    public static byte[] plain(byte[] content) {
+        int bigEndian = 0;
+        int littleEndian = 0;
+        for (int i = 0; i + 1 < content.length; i += 2) {
+            bigEndian += content[i] == 0 && content[i + 1] > 0 ? 1 : 0;
+            littleEndian += content[i] > 0 && content[i + 1] == 0 ? 1 : 0;
+        }
+        if (!SavedText.encodingOf(content).equals(StandardCharsets.UTF_8)
+                || Math.max(bigEndian, littleEndian) <= Math.max(1, content.length / 4)) {
+            return SavedText.plain(content);
+        }
+        return SavedText.plain(
+                content, bigEndian > littleEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
+    }
+
+    /**
      * Returns the passphrase that the user entered, or empty if nothing was entered.
      *
      * @param typed the input, which this method wipes

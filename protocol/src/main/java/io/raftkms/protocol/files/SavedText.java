@@ -1,8 +1,11 @@
 package io.raftkms.protocol.files;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
@@ -11,35 +14,61 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
- * Decodes what a person has saved or pasted. Editors and shells write UTF-8 or UTF-16, with or without a byte order
- * mark, and end lines in three ways. They display none of this, so no reader may depend on it.
- *
- * <p>Secrets use {@link #plain}, which creates no {@code String}. {@link PemBlocks} builds on this class. JSON needs
- * neither, because Jackson detects the same encodings in bytes.
+ * Decodes what a person has saved or pasted: UTF-8, unless a byte order mark names another encoding. JSON does not need
+ * this class, because Jackson reads bytes.
  */
 @NullMarked
 public final class SavedText {
-    /** A regular expression for one character that looks like a space or like nothing. */
-    static final String BLANK = "[\\s\\h\\u200B\\uFEFF]";
+    /** Characters that look like a space or like nothing. */
+    private static final Pattern BLANKS = Pattern.compile("[\\s\\h\\u200B\\uFEFF]");
 
-    private static final Pattern BLANKS = Pattern.compile(BLANK);
     private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
-    private static final char MARK = '\uFEFF';
+    private static final int LONGEST_MARK = 4;
     private static final int ASCII = 0x80;
 
     private SavedText() {}
 
+    /** The text, with a line feed for each line end. */
+    public static String text(byte[] content) throws NotTextException {
+        StringWriter decoded = new StringWriter();
+        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
+            reader.transferTo(decoded);
+        } catch (IOException malformed) {
+            throw new NotTextException();
+        }
+        String text = decoded.toString();
+        // UTF-16 without a mark can be valid UTF-8.
+        if (text.indexOf('\0') >= 0) {
+            throw new NotTextException();
+        }
+        return text.replace("\r\n", "\n").replace('\r', '\n');
+    }
+
+    /** The lines of a text, with plain spaces between their words and none around them. Empty lines stay. */
+    public static List<String> lines(String text) {
+        return text.lines()
+                .map(line -> BLANKS.matcher(line).replaceAll(" ").strip())
+                .toList();
+    }
+
     /**
-     * Converts the text to UTF-8, and removes the byte order mark and any carriage return at the end of a line. Every
-     * other byte stays, because it may be a part of a passphrase. Invalid text is left for its parser to report.
+     * For secrets, which must not pass through a reader or a {@code String}, because neither can be wiped. Converts the
+     * text to UTF-8, and removes the byte order mark and any carriage return at the end of a line. Every other byte stays,
+     * because it may be a part of a passphrase. Invalid text is left for its parser to report.
      *
      * @param content the input, which the caller must wipe
      * @return a new array, which the caller must also wipe
      */
     public static byte[] plain(byte[] content) {
-        Optional<byte[]> converted = utf16(content).flatMap(encoding -> toUtf8(content, encoding));
+        return plain(content, encodingOf(content));
+    }
+
+    static byte[] plain(byte[] content, Charset encoding) {
+        Optional<byte[]> converted =
+                encoding.equals(StandardCharsets.UTF_8) ? Optional.empty() : toUtf8(content, encoding);
         byte[] utf8 = converted.orElse(content);
         int mark = UTF_8_MARK.length;
         int from = utf8.length >= mark && Arrays.equals(utf8, 0, mark, UTF_8_MARK, 0, mark) ? mark : 0;
@@ -58,54 +87,18 @@ public final class SavedText {
         return plain;
     }
 
-    /**
-     * The text of a document such as TOML or YAML, with a line feed at the end of each line.
-     *
-     * @throws CharacterCodingException if the content is neither UTF-8 nor UTF-16
-     */
-    public static String text(byte[] content) throws CharacterCodingException {
-        return StandardCharsets.UTF_8
-                .newDecoder()
-                .decode(ByteBuffer.wrap(plain(content)))
-                .toString()
-                .replace('\r', '\n');
-    }
-
-    /** The text of a format whose own characters are ASCII, so that a comment may have any encoding. */
-    public static String lenientText(byte[] content) {
-        return new String(plain(content), StandardCharsets.UTF_8).replace('\r', '\n');
-    }
-
-    /** The lines of a list, with plain spaces between their words and none around them. Empty lines stay. */
-    public static List<String> lines(byte[] content) {
-        return lenientText(content)
-                .lines()
-                .map(line -> BLANKS.matcher(line).replaceAll(" ").strip())
-                .toList();
+    /** The reader sees no more than the place of a mark. */
+    static Charset encodingOf(byte[] content) {
+        try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(content, 0, LONGEST_MARK))) {
+            int unused = reader.read(new char[0]);
+            return reader.getEncoding();
+        } catch (IOException e) {
+            throw new IllegalStateException("an array cannot fail", e);
+        }
     }
 
     private static boolean isReturnAtLineEnd(byte[] text, int at) {
         return text[at] == '\r' && (at + 1 == text.length || text[at + 1] == '\n');
-    }
-
-    /** UTF-16 has a byte order mark, or else most of its characters are ASCII. */
-    private static Optional<Charset> utf16(byte[] content) {
-        int bigEndian = 0;
-        int littleEndian = 0;
-        for (int i = 0; i + 1 < content.length; i += 2) {
-            char unit = (char) ((content[i] & 0xff) << 8 | (content[i + 1] & 0xff));
-            char swapped = Character.reverseBytes(unit);
-            if (i == 0 && (unit == MARK || swapped == MARK)) {
-                return Optional.of(unit == MARK ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
-            }
-            bigEndian += unit > 0 && unit < ASCII ? 1 : 0;
-            littleEndian += swapped > 0 && swapped < ASCII ? 1 : 0;
-        }
-        // One character and a zero byte are too little evidence.
-        if (Math.max(bigEndian, littleEndian) <= Math.max(1, content.length / 4)) {
-            return Optional.empty();
-        }
-        return Optional.of(bigEndian > littleEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
     }
 
     /** Sizes its buffers itself, because the JDK's methods outgrow buffers and leave them unwiped. */

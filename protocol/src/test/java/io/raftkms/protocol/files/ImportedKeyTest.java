@@ -50,8 +50,6 @@ class ImportedKeyTest {
                         ("\uFEFF" + text).getBytes(UTF_8),
                         ("\uFEFF" + text).getBytes(UTF_16LE),
                         ("\uFEFF" + text).getBytes(UTF_16BE),
-                        text.getBytes(UTF_16LE),
-                        text.getBytes(UTF_16BE),
                         ("\n" + text.replace("\n", "\r\n") + " \t\r\n").getBytes(UTF_8)));
     }
 
@@ -59,6 +57,15 @@ class ImportedKeyTest {
     @MethodSource("savedByEditors")
     void acceptsFilesSavedByEditorsOfOtherSystems(byte[] content) throws Exception {
         assertThat(ImportedKey.parse(content, false).copy()).isEqualTo(SEED);
+    }
+
+    @Test
+    void namesUtf16WithoutAMarkAsTheCause() {
+        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+            assertThat(refusal(SEED_TEXT.getBytes(charset)))
+                    .hasMessageContaining("UTF-16 without a byte order mark")
+                    .hasMessageNotContaining(SEED_TEXT);
+        }
     }
 
     /** A member reads its own key file with the same tolerance, but accepts only one form. */

@@ -8,7 +8,6 @@ import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Reading;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -67,8 +66,6 @@ public final class ConfigurationFile {
                             : tables.apply(toml, reading));
         } catch (NoSuchFileException e) {
             return invalid(MessageCode.CONFIGURATION_MISSING, file + " does not exist");
-        } catch (CharacterCodingException e) {
-            return unreadable(file + " is not UTF-8 or UTF-16 text");
         } catch (IOException e) {
             return unreadable(file + " cannot be read: " + reason(e));
         }

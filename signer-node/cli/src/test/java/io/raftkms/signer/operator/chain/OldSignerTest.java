@@ -31,7 +31,7 @@ class OldSignerTest {
     private Path elsewhere;
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false"})
+    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
     void everyShapeGivesItsKeysAsWindowsSavesIt(String encoding, boolean marked) throws Exception {
         for (OldHomes.Shape shape : OldHomes.writeAll(home)) {
             String text =

@@ -1,5 +1,6 @@
 package io.raftkms.signer.home.audit;
 
+import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -36,9 +38,12 @@ public final class AuditAnchor {
      */
     public static Optional<AuditHead> read(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
-            String text = SavedText.lenientText(in.readNBytes(MAX_BYTES));
+            byte[] content = in.readNBytes(MAX_BYTES);
             // After a power failure the file can be there without its content, or with zeros instead.
-            return text.trim().isEmpty() ? Optional.empty() : Optional.of(AuditHead.parse(text));
+            String text = Arrays.equals(content, new byte[content.length]) ? "" : SavedText.text(content);
+            return text.isBlank() ? Optional.empty() : Optional.of(AuditHead.parse(text));
+        } catch (NotTextException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

@@ -3,10 +3,12 @@ package io.raftkms.signer.marks.export;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.io.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -93,7 +95,12 @@ public final class SignedStatement {
      * restored bytes are verified and returned.
      */
     static SignedStatement openSaved(byte[] saved, String kind) {
-        byte[] text = SavedText.plain(saved);
+        byte[] text;
+        try {
+            text = SavedText.text(saved).getBytes(StandardCharsets.UTF_8);
+        } catch (NotTextException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
         int length = 0;
         int statementEnd = 0;
         int depth = 0;

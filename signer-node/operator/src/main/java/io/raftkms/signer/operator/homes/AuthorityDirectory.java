@@ -7,7 +7,6 @@ import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.PemBlocks;
-import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.home.authority.AuthorityChange;
 import io.raftkms.signer.home.authority.AuthorityFile;
 import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
@@ -136,9 +135,7 @@ public final class AuthorityDirectory {
                 Optional<Path> list =
                         oldDirectory.map(from -> from.resolve(name)).filter(Files::isRegularFile);
                 if (list.isPresent()) {
-                    NewFiles.writeReadable(
-                            staged.path().resolve(name),
-                            SavedText.lenientText(SavedFile.bytes(list.get(), SavedFile.MAX_BYTES)));
+                    NewFiles.writeReadable(staged.path().resolve(name), SavedFile.text(list.get()));
                 }
             }
             staged.publish();

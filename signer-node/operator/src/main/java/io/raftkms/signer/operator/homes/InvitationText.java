@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.PemBlocks;
 import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.admin.api.AdminJson;
@@ -78,7 +79,11 @@ public final class InvitationText {
      * @throws CommandException {@code INVITATION_UNUSABLE}
      */
     public static InvitationText read(InputStream in, String source) throws IOException {
-        return new InvitationText(upToEnd(in, source), source);
+        try {
+            return new InvitationText(upToEnd(in, source), source);
+        } catch (NotTextException e) {
+            throw unusable(source + " cannot be read: " + e.getMessage());
+        }
     }
 
     /**
@@ -156,14 +161,14 @@ public final class InvitationText {
                 line.setLength(0);
             }
         }
-        return SavedText.lenientText(read.toByteArray());
+        return SavedText.text(read.toByteArray());
     }
 
     /** A relay's invitation has no last line of its own, so it ends when it is complete and nothing else has arrived. */
     private static boolean invitesRelay(ByteArrayOutputStream read) {
         try {
-            return RelayInvitation.in(SavedText.lenientText(read.toByteArray())).isPresent();
-        } catch (IllegalArgumentException reportedLater) {
+            return RelayInvitation.in(SavedText.text(read.toByteArray())).isPresent();
+        } catch (IllegalArgumentException | NotTextException reportedLater) {
             return true;
         }
     }

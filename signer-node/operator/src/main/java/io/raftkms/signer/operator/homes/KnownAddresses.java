@@ -2,7 +2,6 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.SavedFile;
-import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -87,13 +86,12 @@ public final class KnownAddresses {
         if (!Files.exists(file)) {
             NewFiles.writeSecret(file, HEADER.getBytes(StandardCharsets.US_ASCII));
         }
-        byte[] saved = SavedFile.bytes(file, SavedFile.MAX_BYTES);
-        byte[] plain = SavedText.plain(saved);
-        if (!Arrays.equals(saved, plain)) {
+        String before = SavedFile.text(file);
+        byte[] plain = before.getBytes(StandardCharsets.UTF_8);
+        if (!Arrays.equals(SavedFile.bytes(file, SavedFile.MAX_BYTES), plain)) {
             // The new lines must have the encoding of the others.
             DurableFiles.replace(file, plain);
         }
-        String before = SavedText.lenientText(plain);
         String added = members.stream()
                 .map(member -> member.id().name() + " " + member.host() + " " + member.raftPort() + " "
                         + member.peerPort() + " " + member.httpPort())

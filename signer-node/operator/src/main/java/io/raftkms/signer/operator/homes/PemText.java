@@ -53,7 +53,7 @@ public record PemText(String source, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new UnusableMaterialException(source + " is larger than " + MAX_BYTES + " bytes");
             }
-            return new PemText(source, SavedText.lenientText(PemBlocks.plain(bytes)));
+            return new PemText(source, SavedText.text(bytes));
         } catch (IOException e) {
             throw unreadable(source, e);
         }
@@ -81,7 +81,7 @@ public record PemText(String source, String text) {
     <T> List<T> objects(PemBlocks kind, Function<byte[], T> parser) throws UnusableMaterialException {
         List<byte[]> blocks;
         try {
-            blocks = kind.in(text.getBytes(StandardCharsets.UTF_8));
+            blocks = kind.inText(text);
         } catch (IllegalArgumentException e) {
             throw new UnusableMaterialException(source + " holds " + e.getMessage(), e);
         }

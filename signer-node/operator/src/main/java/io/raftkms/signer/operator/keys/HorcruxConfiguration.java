@@ -5,11 +5,11 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -66,8 +66,8 @@ public final class HorcruxConfiguration {
                 throw bad("it is larger than " + MAX_BYTES + " bytes");
             }
             this.root = parse(SavedText.text(bytes));
-        } catch (CharacterCodingException e) {
-            throw bad("it is neither UTF-8 nor UTF-16 text");
+        } catch (NotTextException e) {
+            throw bad(e.getMessage());
         } catch (IOException e) {
             throw Text.notRead(file, e);
         }

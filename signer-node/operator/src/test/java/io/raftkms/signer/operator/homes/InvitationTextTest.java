@@ -32,13 +32,12 @@ class InvitationTextTest {
     private static final String TEXT = InvitationText.of(INVITATION);
 
     @Test
-    void survivesTerminalsAndMail() throws IOException {
+    void survivesTerminals() throws IOException {
         for (String changed : List.of(
                 TEXT,
                 TEXT.replace("\n", "\r\n"),
                 TEXT.strip(),
                 TEXT.indent(4),
-                TEXT.replace('\n', ' '),
                 "\uFEFFWelcome to the host\n" + TEXT + "Goodbye\n")) {
             assertThat(read(changed).files().get("tls/member.key")).isEqualTo(KEY);
         }

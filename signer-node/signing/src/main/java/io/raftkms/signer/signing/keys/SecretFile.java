@@ -107,7 +107,7 @@ public final class SecretFile {
      * file.
      */
     public <T> T readUnchecked(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
-        return parsedText(file, content(file, kind), format);
+        return parsedText(file, kind, content(file, kind), format);
     }
 
     /**
@@ -118,14 +118,15 @@ public final class SecretFile {
     public static <T> T read(InputStream in, Path name, FileKind kind, SecretFormat<T> format)
             throws KeyFaultException {
         try {
-            return parsedText(name, content(Channels.newChannel(in), name, kind), format);
+            return parsedText(name, kind, content(Channels.newChannel(in), name, kind), format);
         } catch (IOException e) {
             throw unreadable(name, e);
         }
     }
 
-    private static <T> T parsedText(Path file, byte[] content, SecretFormat<T> format) throws KeyFaultException {
-        byte[] plain = SavedText.plain(content);
+    private static <T> T parsedText(Path file, FileKind kind, byte[] content, SecretFormat<T> format)
+            throws KeyFaultException {
+        byte[] plain = kind == FileKind.PASSPHRASE ? Passphrase.plain(content) : SavedText.plain(content);
         Arrays.fill(content, (byte) 0);
         return parsed(file, plain, format);
     }

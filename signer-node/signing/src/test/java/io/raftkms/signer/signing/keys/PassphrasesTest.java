@@ -10,6 +10,8 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignFormat;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -85,6 +87,22 @@ class PassphrasesTest {
             Files.write(file, saved);
 
             assertOpens(files("another"), Optional.of(file));
+        }
+    }
+
+    /** The bytes of these files are no valid text, or need a guess. Stored keys depend on how they are read. */
+    @Test
+    void storedPassphraseKeepsItsBytes() throws Exception {
+        Path file = passphrase(dir.resolve("passphrase"), RIGHT, "rw-------");
+        String word = "p\u00e4ss word";
+        for (Charset saved :
+                List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            Files.writeString(file, word + "\r\n", saved);
+            Charset used = saved.equals(StandardCharsets.ISO_8859_1) ? saved : StandardCharsets.UTF_8;
+
+            assertThat(Passphrases.stored(secrets).read(file).copy())
+                    .as(saved.name())
+                    .isEqualTo(word.getBytes(used));
         }
     }
 
