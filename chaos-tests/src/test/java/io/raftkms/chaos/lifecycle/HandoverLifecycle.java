@@ -142,7 +142,7 @@ class HandoverLifecycle {
 
         assertThat(cluster.awaitLeader().command("state", "import", "--chain-id", CHAIN, "--dry-run", state.toString()))
                 .contains(
-                        state + ": tmkms state file, last changed 3 hours ago",
+                        state + ": tmkms state file, last changed 3 h ago",
                         "would enroll key ",
                         "nothing is signed at or below 7/0/precommit");
         assertThat(cluster.awaitLeader().command("state", "show")).contains("no key is enrolled");

@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.UsedPort;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -9,6 +10,7 @@ import java.net.ServerSocket;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +41,7 @@ public record PortBinding(String purpose, String host, int port) {
             socket.bind(address);
             return this;
         } catch (IOException e) {
-            boolean inUse = e instanceof BindException
-                    && e.getMessage() != null
-                    && e.getMessage().contains("in use");
-            if (!inUse) {
+            if (!UsedPort.explainsFailureAt(address)) {
                 throw unusable(e.getMessage(), e);
             }
             if (!alone || !address.getAddress().isLoopbackAddress()) {
@@ -57,9 +56,12 @@ public record PortBinding(String purpose, String host, int port) {
         }
     }
 
+    /** The fault for a server that did not open this port, which was free a moment ago. */
     public MemberFaultException bindFailure(Throwable cause) {
-        if (isBindFailure(cause)) {
-            return inUse(cause);
+        try {
+            requireFree(false);
+        } catch (MemberFaultException notFree) {
+            return notFree;
         }
         return new MemberFaultException(
                 MessageCode.RAFT_START_FAILED,
@@ -89,12 +91,8 @@ public record PortBinding(String purpose, String host, int port) {
     /** True if a failed bind caused this failure. */
     public static boolean isBindFailure(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            // The native transport throws a subclass of BindException.
-            if (cause instanceof BindException) {
-                return true;
-            }
-            String message = cause.getMessage();
-            if (message != null && (message.contains("Address already in use") || message.contains("bind(..)"))) {
+            // Ratis throws the second type if its server cannot listen, whatever the transport has thrown.
+            if (cause instanceof BindException || cause instanceof ExitUtils.ExitException) {
                 return true;
             }
         }

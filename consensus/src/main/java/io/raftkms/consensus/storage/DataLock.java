@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +41,9 @@ public final class DataLock implements AutoCloseable {
             channel.close();
             throw locked(directory, holder, null);
         }
-        byte[] pid = ("process " + ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
         try {
             channel.truncate(0);
-            channel.write(ByteBuffer.wrap(pid), 0);
+            channel.write(ByteBuffer.wrap(ProcessFile.ofThisProcess()), 0);
         } catch (IOException e) {
             // The text only names the holder in a message, and a member keeps the lock while it waits for space.
             if (DiskFault.kind(e) != MessageCode.DISK_FULL) {
@@ -53,6 +52,20 @@ public final class DataLock implements AutoCloseable {
             }
         }
         return new DataLock(channel);
+    }
+
+    /** See {@link DataDirectory#isLocked}. */
+    static boolean isHeld(DataDirectory directory) {
+        if (!Files.isRegularFile(directory.lockFile())) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(directory.lockFile(), StandardOpenOption.WRITE)) {
+            return channel.tryLock() == null;
+        } catch (OverlappingFileLockException byThisProcess) {
+            return true;
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     private static MemberFaultException locked(DataDirectory directory, String holder, @Nullable Throwable cause) {
@@ -64,14 +77,13 @@ public final class DataLock implements AutoCloseable {
     }
 
     private static String holder(FileChannel channel) {
-        ByteBuffer text = ByteBuffer.allocate(64);
+        ByteBuffer text = ByteBuffer.allocate(ProcessFile.MAX_BYTES);
         try {
             channel.read(text, 0);
         } catch (IOException e) {
             return "another process";
         }
-        String holder = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).trim();
-        return holder.matches("process \\d+") ? holder : "another process";
+        return ProcessFile.idIn(text.array()).map(id -> "process " + id).orElse("another process");
     }
 
     /** Releases the lock. */

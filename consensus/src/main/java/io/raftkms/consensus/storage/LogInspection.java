@@ -6,7 +6,6 @@ import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.consensus.names.HostPort;
-import io.raftkms.consensus.storage.DataDirectory.LockHolder;
 import io.raftkms.consensus.storage.LogScan.SegmentScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +77,8 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
                 due = seen.last().map(last -> last.index() + 1).orElse(due);
             }
         }
-        return new LogInspection(directory.root(), LockHolder.of(directory), List.copyOf(segments));
+        return new LogInspection(
+                directory.root(), directory.process().writer().map(ProcessHandle::pid), List.copyOf(segments));
     }
 
     private static Segment read(

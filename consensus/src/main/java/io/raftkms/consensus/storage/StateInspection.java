@@ -7,7 +7,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
-import io.raftkms.consensus.storage.DataDirectory.LockHolder;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteNames;
 import io.raftkms.consensus.storage.WatermarkFile.WatermarkLayout;
@@ -99,7 +98,7 @@ public record StateInspection(
         Found<Identity> identity = identity(directory);
         return new StateInspection(
                 directory.root(),
-                LockHolder.of(directory),
+                directory.process().writer().map(ProcessHandle::pid),
                 identity,
                 run(directory),
                 watermark(directory, identity, keys),

@@ -35,6 +35,7 @@ class DataLockTest {
         DataDirectory directory = Members.initialised(home);
         Process holder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Dprogram=raftkms",
                         "-Xshare:auto",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -53,8 +54,13 @@ class DataLockTest {
                     "in use by process " + holder.pid(),
                     "stop that process first");
 
+            assertThat(directory.process().writer()).contains(holder.toHandle());
+            assertThat(directory.isLocked()).isTrue();
+
             holder.getOutputStream().close();
             assertThat(holder.waitFor()).isZero();
+            assertThat(directory.process().writer()).isEmpty();
+            assertThat(directory.isLocked()).isFalse();
             directory.lock().close();
         } finally {
             holder.destroyForcibly();

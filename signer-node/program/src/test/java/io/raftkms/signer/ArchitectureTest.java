@@ -118,6 +118,16 @@ class ArchitectureTest {
 
     /** The simulated node judges links, so it must not share their code or their network library. */
     @Test
+    void onlyOneClassDecidesWhetherThereIsATerminal() {
+        noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("io.raftkms.consensus.Terminal")
+                .should()
+                .callMethod(System.class, "console")
+                .check(ProductClasses.ALL);
+    }
+
+    @Test
     void simulatorSharesOnlyTheProtocolWithTheSigner() {
         noClasses()
                 .that()

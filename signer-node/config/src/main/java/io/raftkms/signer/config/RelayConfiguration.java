@@ -3,6 +3,7 @@ package io.raftkms.signer.config;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.ProcessFile;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.Section.Entry;
 import io.raftkms.signer.config.Section.Key;
@@ -101,6 +102,11 @@ public record RelayConfiguration(
     /** The {@link #socket} of the relay that has this home. */
     public static Path socketIn(Path home) {
         return home.resolve("relay.sock");
+    }
+
+    /** Names the process that has started last in this home. */
+    public ProcessFile process() {
+        return new ProcessFile(home().resolve("relay.process"));
     }
 
     /** See {@link HttpSettings#isChosen}. */

@@ -2,6 +2,7 @@ package io.raftkms.signer.home;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.storage.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,9 +50,10 @@ public final class StartLine {
     }
 
     /** The advice for a member that does not answer on its socket. A member opens the socket only late in its start. */
-    public static String ifSilent(Path configuration) {
-        return HomeProcess.ofMember(configuration)
-                .find()
+    public static String ifSilent(Path configuration, Path data) {
+        return new DataDirectory(data)
+                .process()
+                .writer()
                 .map(process -> "the member is starting or stopping (process " + process.pid()
                         + "), so try again in a few seconds. If this lasts, read its log")
                 .orElseGet(() -> "start the member: " + of(configuration));

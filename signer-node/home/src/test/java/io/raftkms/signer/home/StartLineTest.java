@@ -58,17 +58,16 @@ class StartLineTest {
     @Test
     void memberWhoseProcessExistsIsNotToBeStarted(@TempDir Path home) throws Exception {
         Path file = Files.createFile(home.resolve("raftkms.toml"));
-        Process starting = new ProcessBuilder("sh", "-c", "echo; read line", "raftkms", "start", "-c", "raftkms.toml")
-                .directory(home.toFile())
-                .start();
+        Process starting = new ProcessBuilder("sh", "-c", "echo; read line", "raftkms").start();
         try {
             assertThat(starting.getInputStream().read()).isPositive();
-            assertThat(StartLine.ifSilent(file))
+            Files.writeString(home.resolve("lock"), "process " + starting.pid() + "\n");
+            assertThat(StartLine.ifSilent(file, home))
                     .contains("process " + starting.pid())
                     .doesNotContain(StartLine.of(file));
         } finally {
             starting.destroyForcibly().waitFor();
         }
-        assertThat(StartLine.ifSilent(file)).contains(StartLine.of(file));
+        assertThat(StartLine.ifSilent(file, home)).contains(StartLine.of(file));
     }
 }

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.ProcessFile;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -28,6 +29,7 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -101,6 +103,7 @@ public final class RelayCommand extends BaseCommand {
                 OwnProgram.runtime(),
                 configuration.file());
         ProcessFailStop.install(err());
+        announce(configuration.process());
         // Before the start: a closed terminal must not take the node's signer away.
         AtomicReference<RelayProcess> running = new AtomicReference<>();
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
@@ -110,6 +113,17 @@ public final class RelayCommand extends BaseCommand {
                 .newThread(() -> followMoves(configuration.home(), cluster, running))
                 .start();
         return StartCommand.runUntilStopped(() -> running.get().close());
+    }
+
+    /** Lets commands wait for the socket. A relay must also start on a full disk. */
+    private static void announce(ProcessFile file) {
+        try {
+            // An earlier start may have had another user.
+            Files.deleteIfExists(file.path());
+            Files.write(file.path(), ProcessFile.ofThisProcess(), StandardOpenOption.CREATE_NEW);
+        } catch (IOException e) {
+            LOG.debug("cannot write {}", file.path(), e);
+        }
     }
 
     private RelayProcess start(RelayConfiguration configuration) throws MemberFaultException, KeyFaultException {

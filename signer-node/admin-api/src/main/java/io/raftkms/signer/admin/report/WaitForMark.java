@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -14,10 +15,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record WaitForMark(long chainHeight, long markHeight, Optional<Duration> blockInterval) {
-    private static final long MINUTE = Duration.ofMinutes(1).toSeconds();
-    private static final long HOUR = Duration.ofHours(1).toSeconds();
-    private static final long DAY = Duration.ofDays(1).toSeconds();
-
     /** How many blocks the chain must make to reach the mark; 0 if it has reached the mark. */
     public long blocks() {
         return Math.max(0, markHeight - chainHeight);
@@ -47,26 +44,10 @@ public record WaitForMark(long chainHeight, long markHeight, Optional<Duration> 
 
     private String remaining() {
         return "until the chain has passed the mark at height " + markHeight + ", which takes "
-                + count(blocks(), "block")
-                + time().map(time -> " (about " + rounded(time.toSeconds()) + " at the usual pace)")
+                + blocks() + (blocks() == 1 ? " block" : " blocks")
+                + time().map(time -> " (about " + DurationText.of(time) + " at the usual pace)")
                         .orElse("")
                 + ". Signing then resumes by itself. Until then the validator misses every block, which can get it"
                 + " jailed";
-    }
-
-    private static String rounded(long seconds) {
-        if (seconds < 2 * MINUTE) {
-            return count(seconds, "second");
-        }
-        if (seconds < 2 * HOUR) {
-            return count(Math.round((double) seconds / MINUTE), "minute");
-        }
-        return seconds < 2 * DAY
-                ? count(Math.round((double) seconds / HOUR), "hour")
-                : count(Math.round((double) seconds / DAY), "day");
-    }
-
-    private static String count(long number, String unit) {
-        return number + " " + unit + (number == 1 ? "" : "s");
     }
 }

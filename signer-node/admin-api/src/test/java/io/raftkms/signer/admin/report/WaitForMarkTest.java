@@ -11,11 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WaitForMarkTest {
     @ParameterizedTest
     @CsvSource({
-        "101, 700, 1 block (about 1 second at the usual pace)",
-        "160, 700, 60 blocks (about 42 seconds at the usual pace)",
-        "160, 6000, 60 blocks (about 6 minutes at the usual pace)",
-        "10100, 6000, 10000 blocks (about 17 hours at the usual pace)",
-        "1000100, 6000, 1000000 blocks (about 69 days at the usual pace)"
+        "101, 700, 1 block (about 1 s at the usual pace)",
+        "160, 700, 60 blocks (about 42 s at the usual pace)",
+        "160, 6000, 60 blocks (about 6 min at the usual pace)",
+        "10100, 6000, 10000 blocks (about 17 h at the usual pace)",
+        "1000100, 6000, 1000000 blocks (about 69 d at the usual pace)"
     })
     void countsTheBlocksAndEstimatesTheirTime(long mark, long blockMillis, String expected) {
         WaitForMark wait = new WaitForMark(100, mark, Optional.of(Duration.ofMillis(blockMillis)));

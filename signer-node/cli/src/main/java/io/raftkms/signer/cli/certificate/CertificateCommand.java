@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.certificate;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
@@ -38,7 +39,7 @@ public final class CertificateCommand extends CommandGroup {
 
     /** Reads standard input to its end. Refuses a terminal, where the command would seem to hang. */
     static PemText piped(BaseCommand command, String otherwise) throws UnusableMaterialException {
-        command.require(System.console() == null, otherwise);
+        command.require(!Terminal.isPresent(), otherwise);
         return PemText.ofPipe(System.in);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.Miss;
@@ -116,7 +117,7 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
         if (!record.stopped()) {
             Optional.ofNullable(record.ageMs())
                     .ifPresent(ms ->
-                            out.println("The newest recorded block is from " + MissedText.duration(ms) + " ago."));
+                            out.println("The newest recorded block is from " + DurationText.ofMillis(ms) + " ago."));
         }
         if (!report.rows().isEmpty()) {
             Table table = new Table("%-6s  %-4s  %-4s  %s", "BLOCKS", "WHAT", "TIME", "CAUSE");

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -87,7 +88,7 @@ final class KeyOptions implements KeySource {
         }
         boolean piped = file.toString().equals("-") || Descriptors.isStandardInput(file);
         require(
-                !piped || System.console() == null,
+                !piped || !Terminal.isPresent(),
                 "--key - reads the key from a pipe, such as `gpg -d key.gpg | " + Remedy.named("chain add")
                         + " …`. A key typed into a terminal would be visible");
         if (!piped && Descriptors.isPipe(file)) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.RecordState;
 import io.raftkms.signer.admin.api.WeekReport;
@@ -51,7 +52,7 @@ final class MissedText {
             boolean gap = one.notSeen() > 0;
             table.row(
                     TIME.format(Instant.parse(one.time())),
-                    duration(one.durationMs()),
+                    DurationText.ofMillis(Math.max(1000, one.durationMs())),
                     fits(one) ? names(ids(one)) : counted(one.chains().size(), "chain"),
                     gap ? "?" : String.valueOf(one.blocks()),
                     gap ? "?" : String.valueOf(one.proposals()),
@@ -104,7 +105,7 @@ final class MissedText {
         List<String> lines = new ArrayList<>();
         if (record.stopped()) {
             Long ageMs = record.ageMs();
-            String when = ageMs == null ? "has stopped" : "stopped " + duration(ageMs) + " ago";
+            String when = ageMs == null ? "has stopped" : "stopped " + DurationText.ofMillis(ageMs) + " ago";
             lines.addAll(wrapped("", chainId + ": the record " + when + ", so later misses are unknown."));
             lines.addAll(wrapped(
                     INDENT, "Now: " + Objects.requireNonNullElse(record.problem(), "RPC has shown no newer block")));
@@ -136,7 +137,7 @@ final class MissedText {
                 .ifPresent(ageMs -> sentences.add((recorded.stream().allMatch(chain -> is(chain, RecordState.CURRENT))
                                 ? "The record"
                                 : "Where it continues, the record")
-                        + " is at most " + duration(ageMs) + " old."));
+                        + " is at most " + DurationText.ofMillis(ageMs) + " old."));
         named(report, chain -> is(chain, RecordState.UNWATCHED))
                 .ifPresent(names -> sentences.add("Without RPC, misses are unknown on " + names + "."));
         named(report, chain -> is(chain, RecordState.CURRENT) && chain.since() == null)
@@ -184,21 +185,6 @@ final class MissedText {
 
     private static String counted(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    /** In at most six characters. */
-    static String duration(long ms) {
-        long seconds = Math.max(1, Math.round(ms / 1000.0));
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        if (seconds < 99 * 60) {
-            return Math.round(seconds / 60.0) + " min";
-        }
-        double hours = seconds / 3600.0;
-        return hours < 48
-                ? String.format(Locale.ROOT, "%.1f h", hours)
-                : String.format(Locale.ROOT, "%.1f d", hours / 24);
     }
 
     static List<String> wrapped(String indent, String text) {

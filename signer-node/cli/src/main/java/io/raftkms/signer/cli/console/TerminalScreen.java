@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.console;
 
+import io.raftkms.consensus.Terminal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -36,8 +37,8 @@ public final class TerminalScreen implements AutoCloseable {
     }
 
     /**
-     * Whether standard output is a terminal that understands control sequences. {@link System#console()} does not
-     * tell: it also looks at standard input, and newer versions of Java return one for a pipe, too.
+     * Whether standard output is a terminal that understands control sequences. Unlike {@link Terminal}, this
+     * allows standard input to be redirected.
      *
      * @param variables environment variables
      */
@@ -49,7 +50,7 @@ public final class TerminalScreen implements AutoCloseable {
             String output = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
             return output.matches("/dev/(pts/[0-9]+|tty.*|console)");
         } catch (IOException notLinux) {
-            return System.console() != null;
+            return Terminal.isPresent();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.keys;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.keys.YubiHsmCommand.ObjectId;
@@ -115,7 +116,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
         if (yes) {
             return;
         }
-        Console console = System.console();
+        Console console = Terminal.console().orElse(null);
         if (console == null) {
             throw usage("cannot ask for confirmation without a terminal, and --yes was not given; nothing was changed");
         }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.recovery;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
@@ -261,7 +262,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand implements Re
     /** @throws CommandException {@code RECOVERY_NOT_FENCED}, naming the members without such a statement */
     @Override
     public Map<OldMember, String> fates(List<OldMember> old) {
-        Console console = System.console();
+        Console console = Terminal.console().orElse(null);
         Map<String, String> given = new LinkedHashMap<>();
         for (String text : fenced) {
             int equals = text.indexOf('=');

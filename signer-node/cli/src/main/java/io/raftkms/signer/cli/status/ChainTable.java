@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.operator.text.Table;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -25,7 +25,7 @@ final class ChainTable {
             table.row(
                     chain.chainId(),
                     chain.label(),
-                    chain.lastSignedMs() == null ? null : age(chain.lastSignedMs()) + " ago",
+                    chain.lastSignedMs() == null ? null : DurationText.ofMillis(chain.lastSignedMs()) + " ago",
                     chain.missedBlocks() == null ? null : chain.missedBlocks() + "/" + chain.checkedBlocks(),
                     chain.position(),
                     chain.nodes().isEmpty() ? null : String.join(",", chain.nodes()));
@@ -48,17 +48,5 @@ final class ChainTable {
 
     private static String rotation(String nextKey) {
         return "rotation pending: the cluster switches to key " + nextKey + " when the chain does";
-    }
-
-    /** In the largest unit of which there are at least two: {@code 90 s}, {@code 5 min}. */
-    static String age(long millis) {
-        Duration age = Duration.ofMillis(millis);
-        if (age.toMinutes() < 2) {
-            return age.toSeconds() + " s";
-        }
-        if (age.toHours() < 2) {
-            return age.toMinutes() + " min";
-        }
-        return age.toDays() < 2 ? age.toHours() + " h" : age.toDays() + " d";
     }
 }

@@ -96,7 +96,7 @@ public final class StatusCommand extends BaseCommand {
             status = RelayStatus.of(relay);
         } while (status.running()
                 && !status.problems().isEmpty()
-                && start.home().findYoungerThan(FIRST_PROBES).isPresent()
+                && StartWait.writerYoungerThan(start.file(), FIRST_PROBES).isPresent()
                 && wait.again());
         return status;
     }

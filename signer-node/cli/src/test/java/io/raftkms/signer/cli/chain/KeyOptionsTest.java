@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.KeyType;
@@ -41,7 +42,7 @@ class KeyOptionsTest {
 
     @Test
     void readsStandardInputByItsName() {
-        assumeTrue(System.console() == null || "true".equals(System.getenv("CI")), "a terminal is refused");
+        assumeTrue(!Terminal.isPresent() || "true".equals(System.getenv("CI")), "a terminal is refused");
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(keyFile));
         try {

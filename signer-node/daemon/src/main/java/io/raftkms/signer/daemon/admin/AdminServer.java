@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.admin;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.names.UsedPort;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -14,6 +15,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -135,7 +137,7 @@ public final class AdminServer implements AutoCloseable {
 
     /** The failure for an HTTP port that cannot be bound. */
     public static CommandException unusable(String host, int port, IOException cause) {
-        boolean inUse = String.valueOf(cause.getMessage()).contains("in use");
+        boolean inUse = UsedPort.explainsFailureAt(new InetSocketAddress(host, port));
         return new CommandException(
                 inUse ? MessageCode.PORT_IN_USE : MessageCode.ADDRESS_UNUSABLE,
                 "HTTP port " + host + ":" + port + ": " + cause.getMessage(),

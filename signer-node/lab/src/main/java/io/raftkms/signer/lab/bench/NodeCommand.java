@@ -2,6 +2,7 @@ package io.raftkms.signer.lab.bench;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.UsedPort;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -34,8 +34,6 @@ import picocli.CommandLine.Spec;
 
 /** A command that acts as a validator node: it listens, and the signer connects to it. */
 public abstract class NodeCommand extends BaseCommand {
-    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
-
     public NodeCommand(Environment environment) {
         super(environment);
     }
@@ -95,18 +93,11 @@ public abstract class NodeCommand extends BaseCommand {
         say("waiting for a signer on " + address);
     }
 
-    /** Java throws the same type for an address that is in use, foreign or privileged, and the system's locale words it. */
     private static boolean isTaken(SocketAddress address) {
         if (address instanceof UnixDomainSocketAddress unix) {
             return Files.exists(unix.getPath(), LinkOption.NOFOLLOW_LINKS);
         }
-        InetSocketAddress tcp = (InetSocketAddress) address;
-        try (ServerSocket anyPort = new ServerSocket(0, 1, tcp.getAddress())) {
-            return anyPort.isBound()
-                    && (tcp.getPort() >= FIRST_UNPRIVILEGED_PORT || "root".equals(System.getProperty("user.name")));
-        } catch (IOException foreign) {
-            return false;
-        }
+        return UsedPort.explainsFailureAt((InetSocketAddress) address);
     }
 
     /** {@code --node} and {@code --network}. */

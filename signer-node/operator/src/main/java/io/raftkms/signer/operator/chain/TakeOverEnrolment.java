@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.chain;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -158,7 +159,7 @@ final class TakeOverEnrolment {
             return true;
         }
         try {
-            if (System.console() == null || !mayAsk) {
+            if (!Terminal.isPresent() || !mayAsk) {
                 PlanReport plan = change().preview(opening());
                 if (plan.failure() != null) {
                     throw plan.failure().toException();

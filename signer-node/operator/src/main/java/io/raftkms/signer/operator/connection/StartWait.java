@@ -2,38 +2,46 @@ package io.raftkms.signer.operator.connection;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.ProcessFile;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.home.HomeProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Repeats a command's first call while the member or relay is starting. A service manager may report a start as soon as
- * the process exists, seconds before it opens its socket.
+ * Repeats a command's first call while the member or relay is starting. The process writes its id seconds before it opens
+ * its socket.
  *
+ * @param role "member" or "relay"
  * @param err is told once that the command waits
  */
 @NullMarked
-public record StartWait(HomeProcess home, Path socket, Poller poller, PrintWriter err) {
+public record StartWait(String role, ProcessFile file, Path socket, Poller poller, PrintWriter err) {
 
     /** A JVM on a busy host needs most of this. A process that is older and does not listen is stopping or stuck. */
     public static final Duration LIMIT = Duration.ofSeconds(60);
 
     public static StartWait of(Configuration member, Poller poller, PrintWriter err) {
-        return new StartWait(HomeProcess.ofMember(member.file()), member.admin().socket(), poller, err);
+        return new StartWait(
+                "member",
+                new DataDirectory(member.dataDirectory()).process(),
+                member.admin().socket(),
+                poller,
+                err);
     }
 
     public static StartWait of(RelayConfiguration relay, Poller poller, PrintWriter err) {
-        return new StartWait(HomeProcess.ofRelay(relay.file()), relay.socket(), poller, err);
+        return new StartWait("relay", relay.process(), relay.socket(), poller, err);
     }
 
     /**
@@ -54,7 +62,7 @@ public record StartWait(HomeProcess home, Path socket, Poller poller, PrintWrite
                 if (!tooEarly || isForbidden()) {
                     throw failed;
                 }
-                starting = starting.filter(home::matches).or(() -> home.findYoungerThan(LIMIT));
+                starting = writerYoungerThan(file, LIMIT);
                 if (!waiting) {
                     starting.ifPresent(this::announce);
                 }
@@ -63,6 +71,16 @@ public record StartWait(HomeProcess home, Path socket, Poller poller, PrintWrite
                 }
             }
         }
+    }
+
+    /** The file's writer, if it began at most this long before the calling process. */
+    public static Optional<ProcessHandle> writerYoungerThan(ProcessFile file, Duration age) {
+        Instant earliest = startOf(ProcessHandle.current()).minus(age);
+        return file.writer().filter(process -> startOf(process).isAfter(earliest));
+    }
+
+    private static Instant startOf(ProcessHandle process) {
+        return process.info().startInstant().orElse(Instant.EPOCH);
     }
 
     /** Waits like {@link #call}, for a command that reports a silent process itself. */
@@ -89,8 +107,8 @@ public record StartWait(HomeProcess home, Path socket, Poller poller, PrintWrite
     }
 
     private void announce(ProcessHandle process) {
-        err.println("the " + home.role() + " is starting (process " + process.pid() + "); waiting up to "
-                + LIMIT.toSeconds() + " s for its answer");
+        err.println("the " + role + " is starting (process " + process.pid() + "); waiting up to " + LIMIT.toSeconds()
+                + " s for its answer");
         err.flush();
     }
 }

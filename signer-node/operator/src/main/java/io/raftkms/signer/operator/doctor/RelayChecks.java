@@ -15,7 +15,6 @@ import io.raftkms.signer.admin.calls.RelayRoute;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
-import io.raftkms.signer.home.HomeProcess;
 import io.raftkms.signer.home.StartLine;
 import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
@@ -98,9 +97,8 @@ final class RelayChecks {
 
     /** The command may come before the first start, when nothing depends on the relay yet. */
     private Finding stopped(Failure silent) {
-        boolean starting = HomeProcess.ofRelay(relay.file())
-                .findYoungerThan(StartWait.LIMIT)
-                .isPresent();
+        boolean starting =
+                StartWait.writerYoungerThan(relay.process(), StartWait.LIMIT).isPresent();
         String text = starting
                 ? "starting, and does not answer yet"
                 : "not running, so no node can sign through it: " + silent.detail();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.host;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import java.io.Console;
@@ -16,7 +17,7 @@ public record TerminalQuestion(MessageCode unconfirmed, String option) {
 
     /** The terminal to ask on; without one, the command ends. */
     public Console console() {
-        Console console = System.console();
+        Console console = Terminal.console().orElse(null);
         if (console == null) {
             throw new CommandException(
                     unconfirmed,

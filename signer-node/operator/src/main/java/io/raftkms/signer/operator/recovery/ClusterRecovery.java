@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.recovery;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -181,7 +182,7 @@ public record ClusterRecovery(
                 + (guards.isBeforeFirstBlock() ? "without --margin, --rpc and --chain-height." : "with --chain-waits.");
         guards.haltBelow(key.floor()).ifPresent(warning -> {
             say.accept("warning: " + warning.text() + (warning.halted() ? instead : ""));
-            if (System.console() != null) {
+            if (Terminal.isPresent()) {
                 ChainReading.askToAcceptHalt();
             }
         });

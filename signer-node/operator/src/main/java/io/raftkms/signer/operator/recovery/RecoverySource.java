@@ -231,10 +231,11 @@ public record RecoverySource(
                                     .orElse(
                                             "it is not a member's data directory, because it contains no identity.json"),
                             null));
-            if (state.holder().isPresent()) {
+            if (state.holder().isPresent() || new DataDirectory(data).isLocked()) {
                 throw new CommandException(
                         MessageCode.RECOVERY_MEMBER_ANSWERS,
-                        "process " + state.holder().get() + " is still using " + state.directory());
+                        state.holder().map(id -> "process " + id).orElse("a process") + " is still using "
+                                + state.directory());
             }
             return read(state, owner);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.state;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -124,7 +125,7 @@ public final class StateRecovery {
             call(ids(Chain::mayPass), Map.of());
         }
         confirm();
-        if (!yes && System.console() != null) {
+        if (!yes && Terminal.isPresent()) {
             askForHeights();
             confirm();
         }

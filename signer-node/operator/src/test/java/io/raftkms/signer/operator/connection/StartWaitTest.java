@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.ProcessFile;
 import io.raftkms.signer.admin.calls.Poller;
-import io.raftkms.signer.home.HomeProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StartWaitTest {
 
@@ -36,37 +36,44 @@ class StartWaitTest {
         process.destroyForcibly().onExit().join();
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "start, raftkms start",
-        "start, raftkms -v start -c raftkms.toml",
-        "start, io.raftkms.signer.Main start --config=raftkms.toml",
-        "relay, raftkms relay",
-        "relay, raftkms relay -c ."
-    })
-    void waitsUntilTheProcessAnswers(String command, String line) throws IOException {
-        assertThat(beside(command, line).call(() -> answerAt(4))).isEqualTo(4);
+    @Test
+    void waitsUntilTheProcessAnswers() throws IOException {
+        assertThat(beside("raftkms").call(() -> answerAt(4))).isEqualTo(4);
+
         assertThat(err.toString()).hasLineCount(1).contains("process " + process.pid());
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "start, systemctl start",
-        "start, raftkms start -c other.toml",
-        "start, raftkms relay",
-        "relay, raftkms relay init",
-        "relay, raftkms cluster relay"
-    })
-    void doesNotWaitForAnotherProcess(String command, String line) throws IOException {
-        StartWait wait = beside(command, line);
+    @Test
+    void doesNotWaitForAnotherProgramWithThatId() throws IOException {
+        assertDoesNotWait(beside("systemctl"));
+    }
 
+    @Test
+    void doesNotWaitForALaterProcessWithThatId() throws IOException {
+        StartWait wait = beside("raftkms");
+        Instant started = process.info().startInstant().orElseThrow();
+        Files.setLastModifiedTime(wait.file().path(), FileTime.from(started.minusSeconds(10)));
+
+        assertDoesNotWait(wait);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "process", "process 0", "process 99999999999999999999", "\0\0\0"})
+    void doesNotWaitWithoutAnId(String content) throws IOException {
+        StartWait wait = beside("raftkms");
+        Files.writeString(wait.file().path(), content);
+
+        assertDoesNotWait(wait);
+    }
+
+    private void assertDoesNotWait(StartWait wait) {
         assertThatThrownBy(() -> wait.call(() -> answerAt(2))).isSameAs(silent);
         assertThat(err.toString()).isEmpty();
     }
 
     @Test
     void givesUpAtTheLimit() throws IOException {
-        StartWait wait = beside("start", "raftkms start");
+        StartWait wait = beside("raftkms");
 
         assertThatThrownBy(() -> wait.call(() -> answerAt(Integer.MAX_VALUE))).isSameAs(silent);
         assertThat(nanos).isEqualTo(StartWait.LIMIT.toNanos());
@@ -74,7 +81,7 @@ class StartWaitTest {
 
     @Test
     void givesUpWhenTheProcessExits() throws IOException {
-        StartWait wait = beside("start", "raftkms start");
+        StartWait wait = beside("raftkms");
 
         assertThatThrownBy(() -> wait.call(() -> {
                     if (calls == 2) {
@@ -88,7 +95,7 @@ class StartWaitTest {
 
     @Test
     void repeatsNoCallThatMayHaveHadAnEffect() throws IOException {
-        StartWait wait = beside("start", "raftkms start");
+        StartWait wait = beside("raftkms");
         CommandException unknown = new CommandException(MessageCode.OUTCOME_UNKNOWN, "closed");
 
         assertThatThrownBy(() -> wait.call(() -> {
@@ -106,15 +113,14 @@ class StartWaitTest {
         return calls;
     }
 
-    /** Starts a shell whose command line ends with these words. */
-    private StartWait beside(String command, String line) throws IOException {
-        Path file = Files.createFile(home.resolve(command.equals("start") ? "raftkms.toml" : "relay.toml"));
-        List<String> words = new ArrayList<>(List.of("sh", "-c", "echo; read line"));
-        words.addAll(List.of(line.split(" ", -1)));
-        process = new ProcessBuilder(words).directory(home.toFile()).start();
+    /** Starts a shell with this name, and writes its id. */
+    private StartWait beside(String program) throws IOException {
+        process = new ProcessBuilder("sh", "-c", "echo; read line", program).start();
         assertThat(process.getInputStream().read()).isPositive();
+        Path file = Files.writeString(home.resolve("lock"), "process " + process.pid() + "\n");
         return new StartWait(
-                new HomeProcess(command, file),
+                "member",
+                new ProcessFile(file),
                 home.resolve("admin.sock"),
                 new Poller(() -> nanos, time -> nanos += time.toNanos()),
                 new PrintWriter(err));

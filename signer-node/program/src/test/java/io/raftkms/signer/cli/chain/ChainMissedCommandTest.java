@@ -115,7 +115,7 @@ class ChainMissedCommandTest {
         assertThat(text)
                 .startsWith("dead-1: the record stopped 10 min ago")
                 .containsSubsequence("it is ? down", "3 s old", ids.get(0))
-                .containsPattern("\nJan 02 03:04 +12.0 h +40 chains +1728000 +7 +relay or network\n");
+                .containsPattern("\nJan 02 03:04 +12 h +40 chains +1728000 +7 +relay or network\n");
         assertThat(text.lines()).allMatch(line -> line.length() <= 80);
     }
 

@@ -90,7 +90,7 @@ class ImportWithRpcTest {
                 Optional.of(new StateFile.PrivValidatorStateFile.Signed(
                         bytes, key.sign(bytes, Duration.ZERO).join())));
 
-        assertThat(imports(90, state.encode()).out()).contains("last signature 9 days ago");
+        assertThat(imports(90, state.encode()).out()).contains("last signature 9 d ago");
     }
 
     private CommandRun imports(long height) throws IOException {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.keys;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.files.EncryptedKeyFile;
@@ -49,7 +50,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
 
     /** Asks on the terminal of this process, without showing what is typed; empty if there is no terminal. */
     public static Optional<Passphrase> askOnTerminal(String question) {
-        Console console = System.console();
+        Console console = Terminal.console().orElse(null);
         char[] typed = console == null ? null : console.readPassword("%s: ", question);
         return typed == null ? Optional.empty() : Passphrase.ofTyped(typed);
     }
