@@ -23,7 +23,7 @@ final class Readers {
             entry("consensus.ratis.SerialVoteFile", "discards the bytes that it reads"),
             entry("consensus.storage.DurableFiles", "copies and forces files, whatever is in them"),
             entry("consensus.storage.SavedFile", "hands the bytes to SavedText, which the readers of text use"),
-            entry("consensus.storage.DataDirectory", "/proc/locks, from the kernel"),
+            entry("consensus.storage.ProcessFile", "matches one line against a pattern, and ignores any other file"),
             entry(
                     "consensus.storage.SnapshotInstallation",
                     "asks Ratis' own decoder, and ignores a file that it refuses"),
@@ -35,7 +35,6 @@ final class Readers {
             entry("signer.cli.sudo.FileServer", "passes files on, whatever is in them"),
             entry("signer.config.ConfigurationListing", "text of a configuration that was read before"),
             entry("consensus.storage.StartChecks", "its files are read by decoders"),
-            entry("signer.home.HomeProcess", "/proc, from the kernel"),
             entry("signer.home.OwnProgram", "/proc, from the kernel"),
             entry("signer.daemon.chain.HostLoad", "/proc, from the kernel"),
             entry("signer.daemon.chain.TmkmsWatch", "hands the bytes to StateFile"),

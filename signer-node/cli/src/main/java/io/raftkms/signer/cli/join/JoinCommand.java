@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.join;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -144,7 +145,7 @@ public final class JoinCommand extends BaseCommand {
     private InvitationText read() {
         try {
             if (file == null || file.toString().equals("-")) {
-                if (System.console() != null) {
+                if (Terminal.isPresent()) {
                     say("Paste the invitation:");
                 }
                 return InvitationText.read(System.in, "standard input");

@@ -160,7 +160,7 @@ public final class MemberConnection implements AutoCloseable {
             throw new CommandException(
                     first.code(),
                     first.detail(),
-                    StartLine.ifSilent(configuration.file())
+                    StartLine.ifSilent(configuration.file(), configuration.dataDirectory())
                             + ". If the member is already running, run the command as a user who has access to the"
                             + " socket.");
         }

@@ -36,7 +36,7 @@ public final class RevokedList {
         for (Path authority : authorities) {
             Path file = authority.resolveSibling(REVOKED);
             try {
-                lines.addAll(SavedText.lines(SavedFile.bytes(file, MAX_REVOKED_BYTES)));
+                lines.addAll(SavedText.lines(SavedFile.text(file, MAX_REVOKED_BYTES)));
             } catch (NoSuchFileException none) {
                 continue;
             }

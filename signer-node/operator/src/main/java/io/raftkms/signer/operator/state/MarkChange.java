@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.state;
 
+import io.raftkms.consensus.Terminal;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -123,7 +124,7 @@ public final class MarkChange {
     public EnrolmentReport run(PlanRequest request) {
         // A script is only warned of a halt.
         return new PlanLoop(new Session(), connection.poller())
-                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT));
+                .run(request.statingIf(!Terminal.isPresent(), Statement.ACCEPT_HALT));
     }
 
     /** The first plan of a request. Prints nothing, and changes nothing. */
@@ -341,7 +342,7 @@ public final class MarkChange {
         @Override
         public String ask(PlanReport plan) {
             Statement statement = Statement.valueOf(plan.question().statement());
-            if (System.console() == null && statement != Statement.WATCH_BLOCKS) {
+            if (!Terminal.isPresent() && statement != Statement.WATCH_BLOCKS) {
                 return withoutTerminal(plan.question());
             }
             return switch (statement) {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.state;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -108,7 +109,7 @@ public final class StateImport {
         Optional<Duration> age = age(file.content());
         description = Optional.of(described(file));
         return age.filter(time -> time.compareTo(OLD) > 0)
-                .map(time -> "warning: the last signature in the file is " + text(time)
+                .map(time -> "warning: the last signature in the file is " + DurationText.of(time)
                         + " old. If the key has signed since then, do not import the file. Instead, "
                         + TmkmsStateFiles.withoutStateFile(chainId));
     }
@@ -149,7 +150,7 @@ public final class StateImport {
     private String described(GivenStateFile file) {
         return file.path() + ": " + file.parse().kind() + ", "
                 + age(file.content())
-                        .map(time -> "last signature " + text(time) + " ago")
+                        .map(time -> "last signature " + DurationText.of(time) + " ago")
                         .orElseGet(() -> changed(file.path()))
                 + ", says " + file.at();
     }
@@ -160,7 +161,8 @@ public final class StateImport {
         try {
             Instant changed = Files.getLastModifiedTime(file).toInstant();
             return "last changed "
-                    + text(Duration.between(changed, environment.clock().instant())) + " ago" + without;
+                    + DurationText.of(
+                            Duration.between(changed, environment.clock().instant())) + " ago" + without;
         } catch (IOException e) {
             return "last changed at an unknown time" + without;
         }
@@ -184,12 +186,5 @@ public final class StateImport {
             return Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
         }
         return message instanceof CanonicalProposal proposal ? Optional.of(proposal.timestamp()) : Optional.empty();
-    }
-
-    private static String text(Duration age) {
-        if (age.toMinutes() < 60) {
-            return Math.max(0, age.toMinutes()) + " minutes";
-        }
-        return age.toHours() < 48 ? age.toHours() + " hours" : age.toDays() + " days";
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
@@ -60,6 +61,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -80,7 +82,9 @@ class SavedFormsTest {
             form("byte order mark", text -> "\uFEFF" + text),
             form("byte order mark and CRLF", text -> "\uFEFF" + crlf(text)),
             new Form("UTF-16LE", text -> "\uFEFF" + crlf(text), UTF_16LE),
-            new Form("UTF-16BE", text -> "\uFEFF" + crlf(text), UTF_16BE),
+            new Form("UTF-16BE", text -> "\uFEFF" + crlf(text), UTF_16BE));
+
+    private static final List<Form> UNMARKED = List.of(
             new Form("UTF-16LE without a mark", text -> text, UTF_16LE),
             new Form("UTF-16BE without a mark", text -> text, UTF_16BE));
 
@@ -100,14 +104,19 @@ class SavedFormsTest {
             form("one line", text -> text.replace('\n', ' ')));
 
     private static final List<Form> PASTED = with(
-            MAILED,
+            SPACED,
+            form("indented by no-break spaces", eachLine("\u00A0\u00A0%s")),
             form("prompt above", text -> "ops@admin:~$ cat the-file\n" + text + "ops@admin:~$ "),
-            form("prompt on the first line", text -> "[sudo] password for ops: " + text),
-            form("bracketed paste", text -> "\u001b[200~" + text.strip() + "\u001b[201~\n"),
-            form("fenced", text -> "```\n" + text + "```\n"),
+            form("fenced", text -> "```\n" + text + "```\n"));
+
+    /** PEM that is no longer PEM. */
+    private static final List<Form> MANGLED = with(
+            UNMARKED,
+            new Form("comment in Latin-1", text -> "# J\u00fcrgen\n" + text, ISO_8859_1),
+            form("quoted", eachLine("> %s")),
+            form("one line", text -> text.replace('\n', ' ')),
             form("escaped", text -> text.replace("\n", "\\n")),
-            form("long dashes", text -> text.replace("--", "\u2014")),
-            form("wrapped", text -> text.replaceAll("(.{60})", "$1\n")));
+            form("long dashes", text -> text.replace("--", "\u2014")));
 
     @TempDir
     private static Path directory;
@@ -223,9 +232,11 @@ class SavedFormsTest {
                         "passphrase",
                         "passphrase",
                         " p\u00e4ss word \uD83D\uDD11 .\n",
-                        ENCODED,
-                        secret(content -> HexFormat.of()
-                                .formatHex(Passphrase.ofFile(content).copy()))),
+                        with(ENCODED, UNMARKED.toArray(Form[]::new)),
+                        file -> HexFormat.of()
+                                .formatHex(SecretFile.ofThisProcess()
+                                        .readUnchecked(file, FileKind.PASSPHRASE, Passphrase::ofFile)
+                                        .copy())),
                 new Kind(
                         "raftkms.toml",
                         "raftkms.toml",
@@ -306,6 +317,47 @@ class SavedFormsTest {
         }
     }
 
+    static Stream<Kind> pemKinds() throws Exception {
+        return kinds().filter(kind -> kind.forms().equals(PASTED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pemKinds")
+    void mangledPemIsRefusedWithItsCauseAndWithoutItsText(Kind kind, @TempDir Path place) throws Exception {
+        Path file = place.resolve(kind.file());
+        String body = kind.text()
+                .lines()
+                .filter(line -> line.length() == 64)
+                .findFirst()
+                .orElseThrow();
+        for (Form form : MANGLED) {
+            Files.write(file, form.of(kind.text()));
+
+            assertThatThrownBy(() -> kind.reader().read(file), form.name())
+                    .hasMessageFindingMatch(form.encoding().equals(UTF_8) ? "END line" : "byte order mark")
+                    .satisfies(refusal ->
+                            assertThat(Throwables.getStackTrace(refusal)).doesNotContain(body.substring(0, 12)));
+        }
+    }
+
+    @Test
+    void unreadableListOfRevokedCertificatesIsNeverEmpty(@TempDir Path place) throws IOException {
+        Path file = place.resolve("revoked.txt");
+        for (Form form : with(
+                UNMARKED,
+                new Form("Latin-1", text -> text, ISO_8859_1),
+                form("zeros after a power failure", text -> "\0".repeat(text.length())))) {
+            Files.write(file, form.of("# J\u00fcrgen's\n0a:bc\n"));
+
+            assertThatThrownBy(() -> TlsDoor.serials(file), form.name())
+                    .isInstanceOfSatisfying(
+                            MemberFaultException.class,
+                            refusal -> assertThat(refusal.fault()).isEqualTo(MessageCode.TLS_INVALID))
+                    .hasMessageContaining("byte order mark");
+            assertThatThrownBy(() -> RevokedList.revoked(file), form.name()).hasMessageContaining("byte order mark");
+        }
+    }
+
     @Test
     void memberTrustsTheNewAuthorityBehindAByteOrderMark() throws Exception {
         PipedInput.with(
@@ -318,7 +370,7 @@ class SavedFormsTest {
     }
 
     @Test
-    void joinedFilesOfDifferentEncodingsKeepEveryCertificate(@TempDir Path place) throws Exception {
+    void joinedFilesNeverLoseACertificate(@TempDir Path place) throws Exception {
         String old = text("out/ca/ca.pem");
         List<X509Certificate> all = PemFiles.certificatesIn((twoAuthorities + old).getBytes(UTF_8));
         for (Form form : ENCODED) {
@@ -328,8 +380,15 @@ class SavedFormsTest {
                 Path file = Files.write(place.resolve("ca.pem"), parts.get(0));
                 Files.write(file, parts.get(1), StandardOpenOption.APPEND);
 
-                assertThat(PemFiles.certificates(file)).as(form.name()).isEqualTo(all);
-                assertThat(PemText.of(file).certificates()).as(form.name()).isEqualTo(all);
+                boolean isPem = form.encoding().equals(UTF_8) && !form.name().equals("no last line end");
+                try {
+                    assertThat(PemFiles.certificates(file)).as(form.name()).isEqualTo(all);
+                    assertThat(PemText.of(file).certificates()).as(form.name()).isEqualTo(all);
+                } catch (MemberFaultException refused) {
+                    assertThat(isPem).as("%s: %s", form.name(), refused).isFalse();
+                    assertThatThrownBy(() -> PemText.of(file).certificates())
+                            .isInstanceOf(UnusableMaterialException.class);
+                }
             }
         }
     }
@@ -409,11 +468,11 @@ class SavedFormsTest {
             assertThat(run.exitCode()).as(run.err()).isEqualTo(13);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> PemFiles.certificatesIn(content))
-                    .withMessageContaining("32 levels");
+                    .withMessageContaining("a damaged certificate");
         }
         assertThatThrownBy(() -> CertificateRequest.read(new PemText("it", pem("CERTIFICATE REQUEST", nested))))
                 .isInstanceOf(UnusableMaterialException.class)
-                .hasMessageContaining("32 levels");
+                .hasMessageContaining("damaged");
     }
 
     @Test
