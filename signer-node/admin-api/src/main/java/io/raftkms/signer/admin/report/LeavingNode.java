@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +32,7 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
         for (ChainEvidence chain : report.assessment().evidence()) {
             Set<String> names = leaving.getOrDefault(chain.id(), Set.of());
             List<HeldLink> links = chain.links().stream()
-                    .filter(link -> link.admitted() && isNamed(link, names))
+                    .filter(link -> link.admitted() && isNamed(link, names) && !asksForAnotherChain(link))
                     .toList();
             boolean idle = links.stream().allMatch(link -> link.quietMs() >= HeldLink.QUIET_MS);
             links.stream()
@@ -83,7 +84,13 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
     }
 
     private boolean isReachedBy(HeldLink link) {
-        return link.askedHeight().filter(asked -> asked >= height).isPresent();
+        return link.askedHeight().filter(asked -> asked >= height).isPresent() && !asksForAnotherChain(link);
+    }
+
+    private static boolean asksForAnotherChain(HeldLink link) {
+        return link.unsigned()
+                .filter(request -> request.reasonCode() == ReasonCode.WRONG_CHAIN)
+                .isPresent();
     }
 
     private static boolean hasAskedSinceConnecting(HeldLink link) {

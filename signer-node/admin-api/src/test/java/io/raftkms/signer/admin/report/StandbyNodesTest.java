@@ -8,6 +8,9 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -146,6 +149,20 @@ class StandbyNodesTest {
                 link("one", "tcp://10.0.0.6:27101", "admitted", 600, 992L, 16_000L, false),
                 link("one", "tcp://10.0.0.6:27101", "parked", 600, null, null, false));
 
+        assertThat(depending(report(), "val-1:27101", report())).containsExactly("one");
+    }
+
+    @Test
+    void aNodeOfAnotherChainNeitherWorksNorReplacesAnything() {
+        UnsignedRequests refusal = new UnsignedRequests(
+                ReasonCode.WRONG_CHAIN.word(), "not on two", "vote", true, 1, 1000, null, null, false, "two");
+        direct = List.of(new LinkFactsBuilder("one", "tcp://10.0.0.6:27102", "admitted")
+                .sinceSeconds(600)
+                .lastAsked("5000/0/precommit")
+                .reasons(new LinkReasons(null, refusal, null, null, null))
+                .build());
+
+        assertThat(depending(report(), "tcp://10.0.0.6:27102", report())).isEmpty();
         assertThat(depending(report(), "val-1:27101", report())).containsExactly("one");
     }
 

@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.peer.PeerService;
+import io.raftkms.signer.signing.peer.UnreadableException;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -25,8 +27,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Remembers the highest {@link ShownPosition} of each key. The Raft log has no entry for a key that is not enrolled, so
- * each member keeps a file. A position goes to every member that answers, and a plan asks all of them. Any two majorities
- * therefore share it. A member of an older release keeps nothing.
+ * each member keeps a file. A position goes to every member that answers, and a plan asks all of them. Both need a majority,
+ * so they meet in one member. A member of 0.3.1 answers, but keeps nothing.
  */
 @NullMarked
 public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKey> {
@@ -54,21 +56,37 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
         return CompletableFuture.supplyAsync(() -> keep(offered), blocking);
     }
 
-    /** Passes a position on, and gives the highest that any member has. Fails only if this member's own file does. */
+    /** Passes a position on, and gives the highest that any member has. Fails with {@code NO_LEADER} without a majority. */
     CompletableFuture<OfKey> exchange(OfKey offered) {
         return answer(member.self(), offered).thenCompose(own -> {
-            CompletableFuture<OfKey> highest = CompletableFuture.completedFuture(own);
-            for (MemberId other : member.group().voters()) {
-                if (!other.equals(member.self())) {
-                    highest = highest.thenCombine(
-                            PeerCalls.SHOWN_POSITION
-                                    .ask(member, other, own, ANSWER)
-                                    .exceptionally(silent -> own),
-                            ShownPositions::higher);
-                }
-            }
-            return highest;
+            List<CompletableFuture<Optional<OfKey>>> replies =
+                    member.group().voters().stream().map(voter -> ask(voter, own)).toList();
+            return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                    .thenApply(all -> highestOfMajority(
+                            own, replies.stream().map(CompletableFuture::join).toList()));
         });
+    }
+
+    private CompletableFuture<Optional<OfKey>> ask(MemberId voter, OfKey own) {
+        if (voter.equals(member.self())) {
+            return CompletableFuture.completedFuture(Optional.of(own));
+        }
+        // A member of 0.3.1 replies with its facts.
+        return PeerCalls.SHOWN_POSITION
+                .ask(member, voter, own, ANSWER)
+                .handle((reply, failure) -> Optional.ofNullable(UnreadableException.caused(failure) ? own : reply));
+    }
+
+    /** @param replies of each voter; empty if it was silent */
+    static OfKey highestOfMajority(OfKey own, List<Optional<OfKey>> replies) {
+        List<OfKey> heard = replies.stream().flatMap(Optional::stream).toList();
+        if (2 * heard.size() <= replies.size()) {
+            throw new CommandException(
+                    MessageCode.NO_LEADER,
+                    "only " + heard.size() + " of " + replies.size() + " members said which state files of "
+                            + own.chainId() + " they have seen");
+        }
+        return heard.stream().reduce(own, ShownPositions::higher);
     }
 
     private static OfKey higher(OfKey one, OfKey other) {

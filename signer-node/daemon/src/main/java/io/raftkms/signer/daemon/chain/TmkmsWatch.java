@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -45,6 +46,8 @@ public final class TmkmsWatch {
     /** By state file, its last position since the takeover. */
     private final Map<String, String> seen = new HashMap<>();
 
+    private final RepeatedFailures failures = new RepeatedFailures();
+
     private Map<String, String> stored;
 
     public TmkmsWatch(
@@ -76,11 +79,14 @@ public final class TmkmsWatch {
                 }
             }
             if (!seen.equals(stored)) {
+                DurableFiles.replace(record, Json.LENIENT.writeValueAsBytes(seen));
                 stored = Map.copyOf(seen);
-                DurableFiles.replace(record, Json.LENIENT.writeValueAsBytes(stored));
             }
+            failures.end(record);
         } catch (IOException e) {
-            LOG.warn("the check for tmkms failed: {}", PlainCause.of(e));
+            if (failures.isNew(record, PlainCause.of(e))) {
+                LOG.warn("the check for tmkms failed: {}", PlainCause.of(e));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -86,12 +86,12 @@ public record NodeKeyFiles(Map<String, String> addresses) {
     List<Finding> findings(List<RelayChain> chains) {
         List<Finding> findings = new ArrayList<>();
         addresses.forEach((file, address) -> chains.stream()
-                .filter(chain -> chain.active()
-                        && Network.ofNode(Optional.empty(), chain.id())
-                                .keyFileUse(chain.id())
-                                .isEmpty()
-                        && chain.keys().stream()
-                                .anyMatch(key -> ConsensusAddress.of(key).hex().equals(address)))
+                .filter(RelayChain::active)
+                .filter(chain -> chain.keys().stream()
+                        .anyMatch(key -> ConsensusAddress.of(key).hex().equals(address)
+                                && Network.ofNode(Network.ofKey(key), chain.id())
+                                        .keyFileUse(chain.id())
+                                        .isEmpty()))
                 .findFirst()
                 .ifPresent(chain -> findings.add(Finding.fail(
                         CHECK,
