@@ -50,8 +50,6 @@ final class KnownChains {
      */
     private static final int FIRST_RELAY_PORT = 27_101;
 
-    private static final int USUAL_RELAY_PORTS = 500;
-
     private final MemberConnection connection;
     private final Configuration file;
     private final DefinitionsReport definitions;
@@ -300,11 +298,6 @@ final class KnownChains {
         return nodeLines(wanted).stream()
                 .filter(line -> !old.contains(line.withoutSharedNote()))
                 .toList();
-    }
-
-    /** Whether the port is in the range from which a relay gets a free port. */
-    static boolean isOwnPort(int port) {
-        return port >= FIRST_RELAY_PORT && port < FIRST_RELAY_PORT + USUAL_RELAY_PORTS;
     }
 
     /** What is allowed in this definition, but will keep the chain from working as the operator expects. */

@@ -99,20 +99,6 @@ public final class NodeSteps {
                         .collect(Collectors.joining("\n"));
     }
 
-    /**
-     * A warning for each relay port that the old signer may dial too. A takeover does not know the old signer's
-     * configuration, so this covers every port outside the range from which {@code chain add} chooses.
-     */
-    public List<String> warnings() {
-        return chain.relays().stream()
-                .filter(node -> !KnownChains.isOwnPort(node.port()))
-                .map(node -> "The old signer may use port " + node.port() + " too. If that signer is started again, it"
-                        + " can take the node from relay " + node.relay()
-                        + " and double-sign. To prevent that, give the"
-                        + " relay a different port before the takeover.")
-                .toList();
-    }
-
     public List<NodeLine> lines() {
         return Stream.concat(
                         chain.relays().stream().map(this::line),

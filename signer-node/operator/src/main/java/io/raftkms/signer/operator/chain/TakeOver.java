@@ -44,7 +44,6 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         NodeSteps steps = new NodeSteps(ResolvedChain.of(connection.configuration(), id, defined));
         ChainReading chain =
                 ChainReading.of(connection, id, options.rpc(), run.environment().clock(), run::say);
-        steps.warnings().forEach(warning -> run.say("warning: " + warning));
         if (defined.isPresent() && steps.settings().isEmpty()) {
             // A relay with its own list of chains needs no node in the definition.
             run.say("warning: the definition of " + id + " names no validator node; add one with `chain set`");

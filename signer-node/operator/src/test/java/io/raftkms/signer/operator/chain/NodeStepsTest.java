@@ -39,7 +39,6 @@ class NodeStepsTest {
         assertThat(steps.switchOver())
                 .containsPattern(files + "priv_validator_key.json and \\w+/priv_validator_state.json");
         assertThat(steps.switchOver().contains("allowed_kms_pubkeys")).isEqualTo("gno.land".equals(network));
-        assertThat(steps.warnings()).isEmpty();
     }
 
     @Test
@@ -66,12 +65,6 @@ class NodeStepsTest {
         assertThat(steps("hub-1", null, 27_101).lines())
                 .hasSize(2)
                 .allSatisfy(node -> assertThat(node.note()).contains("double_sign_check_height = 0"));
-    }
-
-    @Test
-    void portOfTheOldSignerIsWarnedOf() {
-        assertThat(steps("hub-1", null, 26_658).warnings()).hasSize(1);
-        assertThat(steps("hub-1", null, 27_101).warnings()).isEmpty();
     }
 
     private static NodeSteps steps(String id, String network, int port) {
