@@ -199,7 +199,7 @@ final class TmkmsChains implements OldSigner {
         }
         if (found.size() != 1) {
             notes.add((found.isEmpty()
-                            ? "The state file " + state.file() + " was not found."
+                            ? "The state file " + state.file() + " is not on this host. A copy may be outdated."
                             : "There are two state files: " + found.get(0) + " and " + found.get(1) + ".")
                     + " If the takeover asks for a state file, give the file that tmkms wrote last.");
             return List.of();

@@ -149,8 +149,13 @@ public final class ChainReading {
 
     /** Ends the command unless the operator accepts a mark that may keep the chain halted. */
     public static void askToAcceptHalt() {
-        new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
-                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
+        TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null);
+        if (!question.ask("Type \"continue\" to set this mark anyway: ").equals("continue")) {
+            throw new CommandException(
+                    MessageCode.HALT_NOT_CONFIRMED,
+                    "the answer was not \"continue\"; nothing was changed",
+                    "Follow the warning above. To accept that the key signs only above this mark, repeat the command.");
+        }
     }
 
     /**

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * the old heights, and one signature would raise the mark above the whole new chain. Thread-safe.
  *
  * <table>
- *   <caption>A request for the height of the mark before the lowering, or above; the first matching row applies</caption>
+ *   <caption>A request that is nearer to the mark before the lowering than to the present mark, because the forgotten node
+ *     may have lagged. The first matching row applies</caption>
  *   <tr><td>the mark is within {@link #NEAR} heights of the request, or has passed the old mark<td>allowed
  *   <tr><td>a second node asks for such a height, while the mark stays where it is<td>allowed: the chain is there
  *   <tr><td>the mark has not moved for a second per skipped height, or for {@link #LONGEST}<td>allowed: the chain may
@@ -36,7 +37,7 @@ final class OldChainGuard {
         Lowering lowering = key.lowering().orElse(null);
         if (lowering == null
                 || key.pause().isPresent()
-                || height < lowering.from().height()
+                || height - mark < lowering.from().height() - height
                 || mark >= lowering.from().height()
                 || height - mark <= NEAR) {
             return false;

@@ -30,8 +30,14 @@ class OldChainGuardTest {
     }
 
     @Test
+    void forgottenNodeThatHadFallenBehindIsRefusedToo() {
+        assertThat(signs(1, FORGOTTEN, 85)).isFalse();
+        assertThat(signs(1, RESET, 20)).isTrue();
+    }
+
+    @Test
     void newChainPassesTheOldMark() {
-        assertThat(signs(1, RESET, 88)).isTrue();
+        climbTo(88);
         assertThat(signs(2, RESET, 90)).isTrue();
         assertThat(signs(3, FORGOTTEN, 200)).isTrue();
     }
@@ -45,7 +51,7 @@ class OldChainGuardTest {
 
     @Test
     void nodeThatIsAloneWaitsASecondForEachSkippedHeight() {
-        assertThat(signs(0, RESET, 80)).isTrue();
+        climbTo(80);
         assertThat(signs(1, FORGOTTEN, 100)).isFalse();
         assertThat(signs(20, FORGOTTEN, 100)).isFalse();
         assertThat(signs(21, FORGOTTEN, 100)).isTrue();
@@ -64,6 +70,12 @@ class OldChainGuardTest {
         nodes = lowered(DeclaredNodes.NONE);
 
         assertThat(signs(1, RESET, 95)).isTrue();
+    }
+
+    private void climbTo(long height) {
+        for (long next = 2; next <= height; next += 2) {
+            assertThat(signs(0, RESET, next)).isTrue();
+        }
     }
 
     private static ScriptedNodes lowered(DeclaredNodes declared) {
