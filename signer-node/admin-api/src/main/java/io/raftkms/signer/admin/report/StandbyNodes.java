@@ -116,6 +116,9 @@ final class StandbyNodes {
             return List.of();
         }
         long oldMark = chain.inUse().get(0).lowering().from().height();
+        // A forgotten node may have fallen behind before the reset.
+        long mark = chain.inUse().get(0).mark().height();
+        long oldChain = Math.min(oldMark, Math.max(mark + LAG + 1, (mark + oldMark + 1) / 2));
         // A node that is only stuck below the old mark is quiet, and RPC shows the chain above it.
         boolean rpcIsLower = chain.isWatched() && chain.observed().orElseThrow().height() < oldMark - LAG;
         boolean lowerChain = chain.withRefusals().stream()
@@ -123,7 +126,7 @@ final class StandbyNodes {
                 .flatMap(AskedHeight::of)
                 .anyMatch(asked -> asked.height() < oldMark - LAG);
         return chain.withRefusals().stream()
-                .filter(link -> lowerChain && AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldMark))
+                .filter(link -> lowerChain && AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldChain))
                 .map(link -> new Unfit(Fault.OLD_CHAIN, relayOf(link), link.nodeHost()))
                 .toList();
     }

@@ -14,6 +14,7 @@ import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.io.Json;
+import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -104,6 +105,14 @@ public final class TmkmsWatch {
         if (at.isEmpty()
                 || (before != null
                         && (at.get().height() == 0 || before.equals(at.get().toString())))) {
+            return;
+        }
+        // A restored copy goes backward. Tmkms does so only on a chain that was reset.
+        boolean restored = Optional.ofNullable(before)
+                .flatMap(PositionText::read)
+                .filter(last -> last.compareTo(at.get()) > 0)
+                .isPresent();
+        if (restored && own.stream().allMatch(key -> member.ledger().key(key).flatMap(KeyState::lowering).isEmpty())) {
             return;
         }
         if (before != null) {

@@ -97,6 +97,7 @@ class TmkmsWatchTest {
         Files.writeString(file(), "{");
         watch.check();
         tmkmsWrites(0);
+        tmkmsWrites(50);
         tmkmsWrites(99);
 
         assertThat(chain.member.submitted).isEmpty();

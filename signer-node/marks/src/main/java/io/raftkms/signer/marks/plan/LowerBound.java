@@ -43,6 +43,8 @@ record LowerBound(Intent intent, Facts facts) {
                 intent.claim() instanceof Claim.FromFiles files ? ChosenFile.highest(files.files()) : mark;
         HeightRoundStep lowered = facts.ledger()
                 .key(intent.key())
+                // Another signer may have signed the file since then.
+                .filter(key -> !key.sealed())
                 .flatMap(LowerBound::loweredFrom)
                 .orElse(mark);
         return facts.shown()
@@ -66,6 +68,15 @@ record LowerBound(Intent intent, Facts facts) {
                             + " back, omit --chain-waits: the key can sign again when the chain has passed that"
                             + " position." + OVERRIDE));
         });
+    }
+
+    /** A script cannot consent to a great lift, and only a terminal could lower the mark again. */
+    static CommandException refusedLift(ShownPosition shown, long height) {
+        return new CommandException(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                says(shown) + ", far above height " + height + "; nothing was changed",
+                Advice.of("If the chain was rolled back, repeat the command on a terminal, or give that file with"
+                        + " --state. The validator then misses every block up to that position." + OVERRIDE));
     }
 
     /** The warning for a mark that is lifted far above the operator's height. */

@@ -438,6 +438,9 @@ public final class Planner {
                 // A sealed key returns at its seal anyway.
                 .filter(shown -> state.filter(one -> one.mark().compareTo(shown.at()) >= 0)
                         .isEmpty());
+        if (far.isPresent() && intent.stated().contains(Statement.ACCEPT_HALT)) {
+            throw LowerBound.refusedLift(far.get(), given.height());
+        }
         far.filter(any -> !intent.replies().containsKey(Statement.ACCEPT_HALT))
                 .ifPresent(shown -> say(LowerBound.farAbove(shown, given.height())));
         return far.isPresent() && intent.lacks(Statement.ACCEPT_HALT);

@@ -990,6 +990,7 @@ class PlannerTest {
         shown = Optional.of(ShownPosition.of(precommit(900), "state.json"));
         LedgerState before = ledger;
 
+        assertRefused(intent.statingIf(true, Statement.ACCEPT_HALT), MessageCode.MARK_BELOW_SIGNATURE);
         carryOut(answer(intent, Statement.ACCEPT_HALT, ""));
         assertThat(state().mark()).isEqualTo(precommit(900));
 
@@ -1010,6 +1011,18 @@ class PlannerTest {
         apply(new Command.Raise(KEY, floor(900)));
         apply(new Command.Lower(KEY, HeightRoundStep.endOf(100), true, "reset"));
         assertThat(plan(waits)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void loweringHidesNoFileFromTheReturnOfASealedKey() {
+        apply(new Command.Enrol(KEY, floor(26_000), true));
+        apply(new Command.Lower(KEY, HeightRoundStep.endOf(8), true, "mistyped"));
+        apply(new Command.Seal(KEY));
+        shown = Optional.of(ShownPosition.of(precommit(105), "state.json"));
+
+        carryOut(Intent.takeOver(KEY, FROM_CHAIN, CHAIN_HEIGHT, OLD_SIGNER_STOPPED));
+
+        assertThat(state().mark()).isEqualTo(precommit(105));
     }
 
     @Test

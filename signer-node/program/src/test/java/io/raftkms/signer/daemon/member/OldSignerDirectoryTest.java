@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.member;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -56,9 +57,12 @@ class OldSignerDirectoryTest {
             scene.stop("a");
 
             for (String chain : new String[] {"t-1", "h-1"}) {
-                String takeOver = "chain take-over " + chain + " --old-signer-stopped --height 23 --no-wait -c ";
+                String takeOver = "chain take-over " + chain + " --old-signer-stopped --no-wait -c " + scene.file("b");
+                soon().untilAsserted(() -> assertThat(
+                                scene.run(takeOver + " --height 23").err())
+                        .contains(MessageCode.MARK_BELOW_SIGNATURE.code()));
                 soon().untilAsserted(() -> {
-                    Run run = scene.run(takeOver + scene.file("b"));
+                    Run run = scene.run(takeOver + " --height 95");
                     assertThat(run.exitCode()).as(run.err()).isZero();
                 });
                 soon().untilAsserted(() -> assertThat(scene.report("b").keys())

@@ -158,13 +158,14 @@ class YieldingStandbyTest {
         withoutSidecar(10, leadMs);
 
         assertThat(waitsOf(HEALTHY)).containsOnly(0L);
-        assertThat(waitsOf(STANDBY).subList(4, 10)).containsOnly(leadMs + LIMIT_MS);
+        // A long lead counts only when the block time is known.
+        assertThat(waitsOf(STANDBY).subList(leadMs > LIMIT_MS ? 5 : 4, 10)).containsOnly(leadMs + LIMIT_MS);
         assertThat(nodes.answers).allMatch(Answer::signed);
         assertThat(nodes.turns.yielding()).containsExactly(new Yielding(Requests.CHAIN, STANDBY, false));
     }
 
     @Test
-    void emptyExtensionWaitsOnceForHalfABlockAfterTheHealthyNodeDies() {
+    void emptyExtensionWaitsOnceForAQuarterOfABlockAfterTheHealthyNodeDies() {
         withoutSidecar(5, 100);
         CompletableFuture<Answer> first = ask(start(6), STANDBY, precommit(6, ""));
         CompletableFuture<Answer> next = ask(start(7), STANDBY, precommit(7, ""));
@@ -172,12 +173,12 @@ class YieldingStandbyTest {
 
         assertThat(nodes.answers).allMatch(Answer::signed);
         assertThat(List.of(first.join().waitedMillis(), next.join().waitedMillis()))
-                .containsExactly(BLOCK_MS / 2, 0L);
+                .containsExactly(BLOCK_MS / 4, 0L);
     }
 
     @Test
     void extensionThatIsTooLateForTheBlockMakesNobodyYield() {
-        withoutSidecar(10, 3_000);
+        withoutSidecar(10, BLOCK_MS / 3);
 
         assertThat(waitsOf(STANDBY)).containsOnly(0L);
         assertThat(nodes.turns.yielding()).isEmpty();
