@@ -61,8 +61,10 @@ record Newcomer(Member member, String argument, String fingerprint) {
         String joined = validator.program().mustRun(LIMIT, "join", invitation.toString(), "--home", home.toString());
         Member member = cluster.join(name, home, ports.http());
         MemberPorts.withoutWarmUp(member.configuration());
-        String nonce = Printed.find("name = \"" + name + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
-        return new Newcomer(member, name + "#" + nonce + "=127.0.0.1:" + ports.raft() + "," + ports.peer(), Printed.find("Host fingerprint of " + name + ": (\\S+)", joined));
+        String nonce =
+                Printed.find("name = \"" + name + "\"\nnonce = \"(\\w+)\"", Files.readString(member.configuration()));
+        String argument = name + "#" + nonce + "=127.0.0.1:" + ports.raft() + "," + ports.peer();
+        return new Newcomer(member, argument, Printed.find("Host fingerprint of " + name + ": (\\S+)", joined));
     }
 
     /** An invitation does not carry a chain of raftkms.toml, so the operator copies its tables and makes its files. */
