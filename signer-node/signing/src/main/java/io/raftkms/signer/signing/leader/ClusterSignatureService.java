@@ -280,7 +280,7 @@ public final class ClusterSignatureService implements SignatureService {
         });
     }
 
-    public int waiting() {
+    int waiting() {
         return held.size();
     }
 
