@@ -53,7 +53,7 @@ final class DataDirectoryDecoders {
                                 store + "LogScan",
                                 store + "TornTail",
                                 "signer.home.audit.AuditVerification",
-                                "signer.daemon.audit.AuditWriter")
+                                "signer.daemon.audit.AuditTail")
                         .readTimes(DataFile.READERS),
                 Decoder.of(
                         "auditLine",

@@ -19,7 +19,6 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.daemon.audit.AuditEvents.AuditEvent;
-import io.raftkms.signer.daemon.audit.AuditWriter.AuditTail;
 import io.raftkms.signer.home.audit.AuditAnchor;
 import io.raftkms.signer.home.audit.AuditHead;
 import io.raftkms.signer.signing.budget.SharedCapacity;

@@ -41,7 +41,7 @@ record AuditMemory(AuditHead head, Optional<String> anchorFault, boolean hadMark
      * The anchor's fault, if there should be an anchor. The anchor is durable before the chain covers its first log
      * entry.
      */
-    Optional<String> anchorFaultBeside(AuditWriter.AuditTail tail) {
+    Optional<String> anchorFaultBeside(AuditTail tail) {
         if (tail.upto() >= 0) {
             return anchorFault;
         }

@@ -1,7 +1,7 @@
 package io.raftkms.signer.home.audit;
 
 import io.raftkms.protocol.Sha256;
-import io.raftkms.signer.daemon.audit.AuditWriter.AuditTail;
+import io.raftkms.signer.daemon.audit.AuditTail;
 import io.raftkms.signer.fuzz.Refusal;
 import io.raftkms.signer.home.audit.AuditLine.AuditFile;
 import java.nio.charset.StandardCharsets;
