@@ -3,9 +3,8 @@ package io.raftkms.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.simulation.AdviceTrial.Outcome;
-import io.raftkms.chaos.simulation.AdviceTrial.Setup;
-import io.raftkms.chaos.simulation.AdviceTrial.Start;
-import io.raftkms.chaos.simulation.AdviceTrial.StateFileIs;
+import io.raftkms.chaos.simulation.AdviceSetup.Start;
+import io.raftkms.chaos.simulation.AdviceSetup.StateFileIs;
 import io.raftkms.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +39,7 @@ class AdviceSimulationTest {
                 .toArray();
         try (Fixtures fixtures = new Fixtures(directory)) {
             for (long seed : seeds) {
-                runBothWays(fixtures, Setup.of(seed));
+                runBothWays(fixtures, AdviceSetup.of(seed));
             }
         }
         System.out.println(seeds.length + " trials from seed " + first + ", " + compared + " compared: " + outcomes);
@@ -56,7 +55,7 @@ class AdviceSimulationTest {
             for (long seed = 0; seed < 8; seed++) {
                 runBothWays(
                         fixtures,
-                        new Setup(
+                        new AdviceSetup(
                                 1,
                                 false,
                                 false,
@@ -76,7 +75,7 @@ class AdviceSimulationTest {
                 .anyMatch(outcome -> outcome.startsWith(Outcome.SIGNS_BY_OVERRIDE.name()));
     }
 
-    private void runBothWays(Fixtures fixtures, Setup setup) throws IOException {
+    private void runBothWays(Fixtures fixtures, AdviceSetup setup) throws IOException {
         List<Outcome> decisions = new ArrayList<>();
         List<AdviceTrial> trials = new ArrayList<>();
         try {
