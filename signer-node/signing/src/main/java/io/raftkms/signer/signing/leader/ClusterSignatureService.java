@@ -280,7 +280,7 @@ public final class ClusterSignatureService implements SignatureService {
         });
     }
 
-    int waiting() {
+    public int waiting() {
         return held.size();
     }
 
