@@ -64,7 +64,7 @@ has_script() { inside raftkms-3 member cmp /scripts/member.sh - <member.sh; }
 # Only the kubelet's probe has no parent in the container.
 edit_script '2i [ "$1 $PPID" != "ready 0" ] || exit 0'
 check "update waits for it, even if Kubernetes takes it for ready" update_refuses "member d cannot sign"
-# The script of an older release does not notice such a share.
+# A probe that does not notice such a share must not mislead the update.
 edit_script '2i [ "$1" != ready ] || exit 0'
 check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 matching shares" --allow-outage
 edit_script ''

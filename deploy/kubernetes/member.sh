@@ -14,7 +14,6 @@ drained=$volume/drained-for-stop
 # /tmp outlives a container, but not its pod.
 refused=/tmp/refused
 awaits_fix=/tmp/awaits-fix
-caught_up=/tmp/caught-up
 program=/opt/raftkms/bin/raftkms
 probe=/opt/raftkms/bin/probe
 
@@ -25,8 +24,7 @@ fail() {
 
 cluster() { "$program" cluster "$@" -c "$home/raftkms.toml"; }
 
-# A command starts a JVM, which is too costly for a probe. An older image has the native program instead, and no probe.
-is_older_image() { [ ! -e "$probe" ]; }
+# A command starts a JVM, which is too costly for a probe.
 ask() (cd "$home" && exec "$probe" "$1") # ROUTE
 
 # Reads identity.json from standard input, and prints one field.
@@ -138,7 +136,7 @@ await_fix() {
 
 # Runs the member until it exits, and sets code.
 supervise() {
-  rm -f "$caught_up" "$awaits_fix"
+  rm -f "$awaits_fix"
   # shellcheck disable=SC3045 # dash has it; a core dump would contain the key
   ulimit -c 0
   "$program" start -c "$home/raftkms.toml" &
@@ -155,7 +153,7 @@ supervise() {
 # An error in raftkms.toml (exit code 10) does not fail this probe, because a restart would stop a member that is signing.
 alive() {
   if [ -e "$refused" ] || [ -e "$awaits_fix" ]; then return; fi
-  if is_older_image; then cluster status >/dev/null || [ "$?" -eq 10 ]; else ask /api/status || awaits_space; fi
+  ask /api/status || awaits_space
 }
 
 awaits_space() { ask /readyz 2>&1 | grep -q RK-3602; }
@@ -165,39 +163,20 @@ awaits_space() { ask /readyz 2>&1 | grep -q RK-3602; }
 ready() {
   [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
   [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
-  if is_older_image; then ready_by_status; else ask /healthz/member; fi
-}
-
-# After a rollback to an older image, the member cannot decide. If its status has no health line, the first line counts.
-ready_by_status() {
-  status=$(cluster status)
-  verdict=$(echo "$status" | grep -E '^(NOT )?HEALTHY' || echo "$status" | sed -n 1p)
-  case $verdict in
-    HEALTHY* | READY) ;;
-    *) fail "$verdict" ;;
-  esac
-  ! echo "$status" | grep "^WARNING: member $(field member <"$home/data/identity.json") cannot sign" >&2 || exit 1
-  [ ! -e "$caught_up" ] || return 0
-  # Only the leader reports BEHIND, but every member knows the applied index of the other members.
-  newest=$(cluster status --json | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
-  own=$(cluster status --json | sed -n 's/^  "applied_index" : \([0-9]*\),$/\1/p')
-  [ "$own" -ge "$newest" ] || fail "behind: applied $own of $newest entries"
-  touch "$caught_up"
+  ask /healthz/member
 }
 
 drain() {
   if [ -e "$refused" ] || [ -e "$awaits_fix" ] || [ -e "$home/data/drained" ]; then return; fi
   touch "$drained"
-  # Kubernetes stops the pod even if the drain is refused, so drain the member even if its share is needed. An older
-  # image may lack the option.
-  if ! is_older_image || "$program" cluster drain --help | grep -q -- --allow-outage; then set -- --allow-outage; fi
+  # Kubernetes stops the pod even if the drain is refused, so drain the member even if its share is needed.
   # On a busy machine, the first transfer of leadership can fail (exit code 32). The member stops even if all attempts
   # fail. They share 21 s, because the start of a JVM can take a large part of that time.
   deadline=$(($(date +%s) + 21))
   for _ in 1 2 3; do
     left=$((deadline - $(date +%s)))
     code=0
-    timeout "$((left > 1 ? left : 1))" "$program" cluster drain "$@" -c "$home/raftkms.toml" || code=$?
+    timeout "$((left > 1 ? left : 1))" "$program" cluster drain --allow-outage -c "$home/raftkms.toml" || code=$?
     [ "$code" -eq 32 ] || break
   done
   return "$code"

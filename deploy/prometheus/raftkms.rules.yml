@@ -134,7 +134,7 @@ groups:
 
       # Needs RPC. Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. The status has the same limit.
       # A single outage of less than two minutes leaves the range before the alert fires.
-      # The blocks that a takeover costs do not count. Members of older releases have no such series.
+      # The blocks that a takeover costs do not count. Their series appears with the first of them.
       - alert: RaftkmsMissingBlocks
         expr: >-
           (
@@ -192,7 +192,6 @@ groups:
           summary: "{{ $labels.chain }}: every vote is being refused. Run `sudo raftkms status` to see the cause and the fix."
 
       # Fires even if votes are being signed. A relay refuses some requests without asking a member.
-      # The last two parts are for older releases. Their counters include the refusals that are normal with two nodes.
       # A takeover refuses proposals until its mark is confirmed. Its blocks are counted a little later.
       - alert: RaftkmsProposalRefused
         expr: >-
@@ -200,12 +199,6 @@ groups:
             sum by (job, chain) (increase(raftkms_lost_proposals_total[10m])) > 0
             or on (chain)
             sum by (job, chain) (increase(raftkms_relay_lost_proposals_total[10m])) > 0
-            or on (chain)
-            sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])
-            unless on (job, instance) last_over_time(raftkms_lost_proposals_total[10m])) > 0
-            or on (chain)
-            sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])
-            unless on (job, instance) last_over_time(raftkms_relay_lost_proposals_total[10m])) > 0
           )
           unless on (chain) increase(raftkms_missed_blocks_total{cause="takeover"}[10m]) > 0
           unless on (chain) max_over_time(raftkms_chain_state{state="mark_unconfirmed"}[2m]) == 1
@@ -407,18 +400,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the clock is off by {{ $value | humanizeDuration }}. Fix NTP on that host, then check the certificates with `sudo raftkms cluster cert show`."
 
-      # A conflict between two declared nodes is normal. The last two parts are for members of older releases.
+      # A conflict between two declared nodes is normal.
       - alert: RaftkmsConflict
         expr: >-
           sum by (job, chain) (increase(raftkms_contradictions_total[10m])) > 0
           or on (chain)
           sum by (job, chain) (increase(raftkms_relay_contradictions_total[10m])) > 0
-          or on (job)
-          sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])
-          unless on (job, instance) last_over_time(raftkms_contradictions_total[10m])) > 0
-          or on (job)
-          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])
-          unless on (job, instance) last_over_time(raftkms_contradictions_total[10m])) > 0
         labels:
           severity: warning
         annotations:
@@ -439,12 +426,8 @@ groups:
         annotations:
           summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused because another signer used it. Stop that signer permanently, and only then run `sudo raftkms resume --chain-id {{ $labels.chain }}`."
 
-      # The second half is for members on older releases, whose counters have no chain label.
       - alert: RaftkmsWrongChain
-        expr: >-
-          sum by (job, instance, chain) (increase(raftkms_unsigned_total{code="wrong_chain"}[10m])) > 0
-          or on (job, instance)
-          sum by (job, instance) (increase(raftkms_wrong_chain_total[10m])) > 0
+        expr: sum by (job, instance, chain) (increase(raftkms_unsigned_total{code="wrong_chain"}[10m])) > 0
         labels:
           severity: warning
         annotations:
@@ -500,9 +483,8 @@ groups:
         annotations:
           summary: "Relay {{ $labels.instance }} is unreachable, so its nodes may have no signer. Check `journalctl -u raftkms-relay` on that host."
 
-      # In this rule and in RaftkmsRelayLinkDown, the second half is for relays on older releases, whose gauges have no chain label.
       - alert: RaftkmsRelayNotReady
-        expr: raftkms_relay_cluster_ready == 0 or (raftkms_relay_ready == 0 unless raftkms_relay_cluster_ready)
+        expr: raftkms_relay_cluster_ready == 0
         for: 1m
         labels:
           severity: critical
@@ -524,8 +506,6 @@ groups:
         expr: >-
           sum by (job, instance, chain) (raftkms_relay_links_by_state{state!="admitted"}) > 0
           unless on (job, instance, chain) raftkms_relay_chain_not_ready{code=~"not_enrolled|paused|sealed|key_not_configured"}
-          or
-          raftkms_relay_links - raftkms_relay_links_admitted > 0 unless raftkms_relay_cluster_ready
         for: 1m
         labels:
           severity: warning

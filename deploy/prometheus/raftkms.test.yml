@@ -893,41 +893,6 @@ tests:
         eval_time: 5m
         exp_alerts: []
 
-  - name: "RaftkmsConflict and RaftkmsProposalRefused: an upgraded member does not silence an older one"
-    interval: 15s
-    input_series:
-      - series: 'raftkms_contradictions_total{job="raftkms",instance="a:26680",chain="one"}'
-        values: '0+0x30'
-      - series: 'raftkms_lost_proposals_total{job="raftkms",instance="a:26680",chain="one"}'
-        values: '0+0x30'
-      - series: 'raftkms_refusals_total{job="raftkms",instance="a:26680",reason="conflict"}'
-        values: '0+1x30'
-      - series: 'raftkms_unsigned_total{job="raftkms",instance="b:26680",chain="one",code="conflict"}'
-        values: '0+1x30'
-      - series: 'raftkms_requests_total{job="raftkms",instance="b:26680",chain="one",validator="n",kind="proposal",outcome="refused"}'
-        values: '0+1x30'
-      - series: 'raftkms_relay_requests_total{job="relay",instance="node:26679",chain="one",validator="n",kind="proposal",outcome="refused"}'
-        values: '0+1x30'
-    alert_rule_test:
-      - alertname: RaftkmsConflict
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              job: raftkms
-              chain: one
-            exp_annotations:
-              summary: "raftkms refused to sign twice at one position of one. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
-      - alertname: RaftkmsProposalRefused
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              job: raftkms
-              chain: one
-            exp_annotations:
-              summary: "one: a proposal was refused, so the validator lost a block. To see why, run `sudo raftkms status` or search the log for `refused proposal`."
-
   - name: "RaftkmsConflict and RaftkmsProposalRefused: seen by a member and a relay, or only by a relay"
     interval: 15s
     input_series:

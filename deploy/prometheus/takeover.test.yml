@@ -46,7 +46,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftkmsMissingBlocks"}', value: 1 }
 
-  - name: an older member has no series for takeovers
+  - name: a member that has seen no takeover has no series for it
     interval: 1m
     input_series:
       - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'

@@ -2,7 +2,6 @@ package io.raftkms.chaos.lifecycle;
 
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
@@ -73,7 +72,6 @@ class ReleasedBuildLifecycle {
 
     @Test
     void sharesAndARelayLoseNoVoteInAnUpgradeARefreshAndTheWayBack() throws Exception {
-        assumeShares();
         List<ProcessCluster.Place> places = ProcessCluster.Place.onLoopback();
         ProcessCluster cluster = validator.withShares(released, places);
         try (Relays relays = new Relays(released, cluster)) {
@@ -105,7 +103,6 @@ class ReleasedBuildLifecycle {
 
     @Test
     void replacesAHolderOfSharesByInvitationAfterAnUpgrade() throws Exception {
-        assumeShares();
         List<ProcessCluster.Place> places = ProcessCluster.Place.onLoopback();
         ProcessCluster cluster = validator.withShares(released, places);
         try (Relays relays = new Relays(released, cluster)) {
@@ -128,12 +125,6 @@ class ReleasedBuildLifecycle {
                 signWithoutC(cluster, newcomer.member(), load);
             }
         }
-    }
-
-    private void assumeShares() throws Exception {
-        assumeTrue(
-                released.mustRun(LIMIT, "cluster", "init", "--help").contains("--threshold"),
-                "that release has no shares");
     }
 
     /** @param fingerprint the host fingerprint that {@code join} has printed */

@@ -25,6 +25,7 @@ import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.ProcedureFacts;
 import io.raftkms.signer.admin.report.RelayReport;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.marks.origin.FirstMarks;
@@ -121,8 +122,8 @@ final class WatchedWorld {
                         false))
                 .toList();
         List<KeyReport> keys = LedgerReport.keys(world.leader.ledger);
-        ClusterReport report =
-                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, all, keys, List.of(), null, null);
+        ClusterReport report = new ClusterReport(
+                true, null, null, "c", "a", "a", 1, 1, 1, all, keys, List.of(), SampleHealth.HEALTHY, null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }
 
@@ -157,14 +158,14 @@ final class WatchedWorld {
                 null,
                 null,
                 null,
-                null,
+                List.of(),
                 "a",
                 IntStream.range(0, relayed ? links.size() : 0)
                         .mapToObj(this::relay)
                         .toList(),
                 "raftkms.toml",
                 chains,
-                null,
+                List.of(),
                 null,
                 null,
                 null,
@@ -184,8 +185,7 @@ final class WatchedWorld {
                 List.of(),
                 null,
                 node,
-                null,
-                null,
+                List.of(links.get(node).chainId()),
                 null,
                 null,
                 null);

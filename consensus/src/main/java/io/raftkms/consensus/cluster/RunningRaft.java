@@ -75,6 +75,10 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningRaft {
     private static final Logger LOG = LoggerFactory.getLogger(RunningRaft.class);
+
+    /** How long a leader of 0.3.1 may take to tell its version. */
+    private static final Duration VERSION_ANSWER = Duration.ofSeconds(5);
+
     private static final Duration DISK_AND_RAFT_WATCHED_EVERY = Duration.ofMillis(200);
     private static final Duration FORCED_TOLD_EVERY = Duration.ofSeconds(1);
     /** Far below every limit that callers compare {@link #sinceLeaderHeard} with. */
@@ -143,7 +147,8 @@ final class RunningRaft {
                 durable,
                 threads,
                 patience,
-                member.silence));
+                member.silence,
+                leader -> member.clients.status(leader, new byte[0], VERSION_ANSWER)));
         ScheduledExecutorService electionTimer =
                 DaemonThreads.timer("election-" + settings.self().name());
         member.opened.add(electionTimer::shutdownNow);

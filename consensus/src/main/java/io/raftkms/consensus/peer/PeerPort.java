@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -187,6 +188,10 @@ public final class PeerPort implements AutoCloseable {
     private static void finish(
             ServerCallStreamObserver<byte[]> reply, byte[] bytes, Throwable failure, RepeatedFailures failures) {
         if (reply.isCancelled()) {
+            return;
+        }
+        if (failure instanceof CompletionException && failure.getCause() instanceof UnknownCallException) {
+            reply.onError(UnknownCallException.STATUS.asRuntimeException());
             return;
         }
         if (failure != null) {

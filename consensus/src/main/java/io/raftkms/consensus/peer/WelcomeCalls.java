@@ -56,7 +56,6 @@ public final class WelcomeCalls implements AutoCloseable {
     private CompletableFuture<WelcomeOutcome> failed(MemberPort port, Throwable failure) {
         String why = CallFailure.of(failure);
         return switch (Status.fromThrowable(failure).getCode()) {
-            case UNIMPLEMENTED -> CompletableFuture.completedFuture(new WelcomeOutcome.TooOld());
             // A removed member completes the handshake, so a probe would not see this refusal.
             case PERMISSION_DENIED ->
                 CompletableFuture.completedFuture(new WelcomeOutcome.Failed(new ConnectionDiagnosis(

@@ -8,8 +8,5 @@ public sealed interface WelcomeOutcome {
     /** @param member as its certificate names it */
     record Reply(MemberId member, byte[] bytes) implements WelcomeOutcome {}
 
-    /** The member runs a release without this call. */
-    record TooOld() implements WelcomeOutcome {}
-
     record Failed(ConnectionDiagnosis diagnosis) implements WelcomeOutcome {}
 }

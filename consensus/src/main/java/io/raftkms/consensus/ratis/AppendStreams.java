@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.message.UpgradeFloor;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -21,16 +22,19 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * Two streaming calls to a follower: the first for entries, the second for heartbeats, so that no heartbeat waits
  * behind entries. The listener is called on the thread that reads from the network, so it must not block.
+ *
+ * <p>The listener gets no reply of a follower below the {@link UpgradeFloor}, so such a follower counts toward no majority.
  */
 final class AppendStreams {
     /** Options for calls whose answers are handled without blocking. */
     static final CallOptions ON_THE_READING_THREAD = CallOptions.DEFAULT.withExecutor(Runnable::run);
 
+    private static final Status BELOW_FLOOR = Status.FAILED_PRECONDITION.withDescription(UpgradeFloor.refusal("it"));
+
     private final List<ManagedChannel> channels;
     private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> entries;
     private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> heartbeats;
     private boolean over;
-    private volatile boolean repliesAreFsynced;
 
     /** Receives events from both calls. */
     interface Listener {
@@ -39,7 +43,7 @@ final class AppendStreams {
         /** More messages can be sent. */
         void ready();
 
-        /** One of the calls has ended. Called once for each call. */
+        /** One of the calls has ended, or is useless and must be abandoned. Can be called several times. */
         void ended(AppendStreams streams, Status status);
     }
 
@@ -68,6 +72,8 @@ final class AppendStreams {
     private void begin(ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call, Listener listener) {
         call.start(
                 new ClientCall.Listener<>() {
+                    private boolean repliesAreFsynced;
+
                     @Override
                     public void onHeaders(Metadata headers) {
                         repliesAreFsynced = headers.containsKey(FsyncedReplies.HEADER);
@@ -75,8 +81,12 @@ final class AppendStreams {
 
                     @Override
                     public void onMessage(AppendEntriesReplyProto reply) {
-                        call.request(1);
-                        listener.answered(reply);
+                        if (repliesAreFsynced) {
+                            call.request(1);
+                            listener.answered(reply);
+                        } else {
+                            listener.ended(AppendStreams.this, BELOW_FLOOR);
+                        }
                     }
 
                     @Override
@@ -89,13 +99,8 @@ final class AppendStreams {
                         listener.ended(AppendStreams.this, status);
                     }
                 },
-                new Metadata());
+                LeaderVersionCheck.headers());
         call.request(1);
-    }
-
-    /** True once the follower has said that it acknowledges an entry that is sent again only after its fsync. */
-    boolean repliesAreFsynced() {
-        return repliesAreFsynced;
     }
 
     /** True if another message can be sent without being queued. */
@@ -158,7 +163,7 @@ final class AppendStreams {
                             answers.add(new Answer(null, status));
                         }
                     },
-                    new Metadata());
+                    LeaderVersionCheck.headers());
         }
 
         /**

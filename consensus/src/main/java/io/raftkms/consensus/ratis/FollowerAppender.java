@@ -541,15 +541,12 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /**
      * Sends the last entry again if everything was sent, but no acknowledgement can arrive any more. A heartbeat
      * acknowledges nothing. Without a new entry, a commit, a new member or a leadership transfer would wait forever.
-     * An older follower would acknowledge the entry from memory, so this method sends it only an entry that is committed.
      */
     private synchronized void resendIfUnacknowledged() {
         AppendStreams open = streams;
         boolean replyMayArrive = awaited != null && awaited.streams() == open;
         long lastSent = getFollower().getNextIndex() - 1;
-        boolean isSafe = (open != null && open.repliesAreFsynced())
-                || lastSent <= getRaftLog().getLastCommittedIndex();
-        if (isSafe && !replyMayArrive && !followerHas(lastSent) && !hasAppendEntries()) {
+        if (!replyMayArrive && !followerHas(lastSent) && !hasAppendEntries()) {
             getFollower().setNextIndex(lastSent);
         }
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class FsyncedReplies implements ServerInterceptor {
-    /** Tells the leader that this follower holds its acknowledgements back. Version 0.3.0 does not. */
+    /** Tells the leader that this follower holds its acknowledgements back. A leader refuses a follower without it. */
     static final Metadata.Key<String> HEADER =
             Metadata.Key.of("raftkms-fsynced-replies", Metadata.ASCII_STRING_MARSHALLER);
 

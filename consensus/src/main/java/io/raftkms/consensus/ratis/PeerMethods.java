@@ -37,7 +37,7 @@ public final class PeerMethods {
     public static final MethodDescriptor<byte[], byte[]> HELLO = method("Hello");
     /** Tells an invited host about the cluster. The caller has a member's certificate, but is not a member yet. */
     public static final MethodDescriptor<byte[], byte[]> WELCOME = method("Welcome");
-    /** Asks which members were removed, and which certificates the members use. Older releases do not offer it. */
+    /** Asks which members were removed, and which certificates the members use. */
     public static final MethodDescriptor<byte[], byte[]> TRUST = method("Trust");
 
     /** A relay asks for a signature. */

@@ -208,8 +208,7 @@ public final class RaftConnections {
     /**
      * Asks a member whether it would start an election if its leader told it to. Makes Ratis's call for starting an
      * election, but sends no request message. {@link RaftGate.CandidacyInterceptor} decides from the headers alone, and
-     * gRPC ends a call without a request before Ratis sees it. Members of every version therefore answer, and the call
-     * has no side effects.
+     * gRPC ends a call without a request before Ratis sees it. The call therefore has no side effects.
      *
      * @return why the member would not start an election; empty if it would. Completes on a gRPC thread
      */
@@ -325,8 +324,7 @@ public final class RaftConnections {
 
     /**
      * Checks whether the other end of a gRPC channel accepts Raft calls. Makes a call without a request, which
-     * {@link CallerInterceptor} checks, and which gRPC then ends before Ratis sees it. The call takes no lock, and members
-     * of every version answer it. It also prevents gRPC from closing an idle connection.
+     * {@link CallerInterceptor} checks, and which gRPC then ends before Ratis sees it. The call takes no lock. It also prevents gRPC from closing an idle connection.
      */
     static final class ConnectionProbe {
         private ConnectionProbe() {}
@@ -350,7 +348,7 @@ public final class RaftConnections {
                                     });
                         }
                     },
-                    new Metadata());
+                    LeaderVersionCheck.headers());
             call.request(1);
             call.halfClose();
             return answered;

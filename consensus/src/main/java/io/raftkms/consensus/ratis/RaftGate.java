@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -68,6 +69,7 @@ import org.slf4j.LoggerFactory;
  *       caller
  *   <tr><td>{@link AddresseeInterceptor}<td>messages from the caller itself to this member<td>needs the caller;
  *       later checks trust the sender named in a message
+ *   <tr><td>{@link LeaderVersionCheck}<td>messages, unless the caller is below the upgrade floor<td>needs the caller
  *   <tr><td>{@link CandidacyInterceptor}<td>a request to stand for election, if this member stands<td>needs no lock
  *   <tr><td>{@link PreVoteInterceptor}<td>pre-votes, unless another candidate is in its grace period<td>needs no
  *       lock
@@ -111,7 +113,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             DurableLog durable,
             MemberThreads threads,
             VoteGracePeriod patience,
-            Silence silence) {
+            Silence silence,
+            Function<MemberId, CompletableFuture<byte[]>> askFacts) {
         this.tls = tls;
         this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
@@ -121,6 +124,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),
                 new AddresseeInterceptor(self),
+                new LeaderVersionCheck(askFacts),
                 new CandidacyInterceptor(stands),
                 new PreVoteInterceptor(patience),
                 new OneAtATimeInterceptor(),
@@ -311,7 +315,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
      */
     static final class OneAtATimeInterceptor implements ServerInterceptor {
         /** Calls with a single message. gRPC passes them to the service only when the caller has finished sending. */
-        private static final Set<String> ELECTIONS = Set.of(
+        static final Set<String> ELECTIONS = Set.of(
                 RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
                 RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod().getFullMethodName());
 

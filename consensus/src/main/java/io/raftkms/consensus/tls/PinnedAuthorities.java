@@ -49,8 +49,7 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
         if (pinned.size() < fingerprints.size()) {
             throw new CertificateException(
                     shown.size() == 1
-                            ? "it presents no CA certificate. Either the member runs an older release, or this port"
-                                    + " is not the member's peer port"
+                            ? "it presents no CA certificate. Check that this port is the member's peer port"
                             : "its CA has a different fingerprint");
         }
         int issuer = shown.indexOf(pinned.get(0));

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  * installed a snapshot. One report is never enough, because its sender may be compromised. Senders
  * with one name count once, because a compromised member can ask for a second id when its certificate is renewed.
  *
- * <p>This release never adds a removed id again. An id can still leave the list, because a leader of an older release
- * may add it, and because a compromised leader can send a false membership.
+ * <p>No leader adds a removed id again. An id can still leave the list, because a stored log may have such an addition,
+ * and because a compromised leader can send a false membership.
  *
  * @param index the log index from which {@code members} has been the committed membership
  * @param members empty on a relay, and on a member that has not seen a committed membership yet
@@ -60,8 +60,8 @@ public record Removals(long index, Set<MemberId> members, Map<MemberId, Long> re
     /**
      * Follows the newest membership in this member's own log.
      *
-     * @param listedBefore further ids from committed memberships in the same log; they cover removals under an older
-     *     release, and a lost file
+     * @param listedBefore further ids from committed memberships in the same log; they cover a lost file, and a home from
+     *     before that file existed
      */
     public Removals following(GroupConfiguration group, Set<MemberId> listedBefore) {
         if (!isOutdatedBy(group)) {

@@ -25,6 +25,9 @@ final class EchoHandler implements PeerHandler {
     final List<Duration> deadlines = new CopyOnWriteArrayList<>();
     final List<String> refusals = new CopyOnWriteArrayList<>();
 
+    /** The answer to an empty status call. */
+    volatile CompletableFuture<byte[]> facts = CompletableFuture.completedFuture(new byte[0]);
+
     @Override
     public CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline) {
         deadlines.add(deadline);
@@ -35,7 +38,7 @@ final class EchoHandler implements PeerHandler {
     @Override
     public CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline) {
         if (request.length == 0) {
-            return CompletableFuture.completedFuture(request);
+            return facts.copy();
         }
         CompletableFuture<byte[]> never = new CompletableFuture<>();
         unanswered.add(never);

@@ -11,6 +11,7 @@ import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.peer.PeerCallException;
 import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.ratis.LeaderVersionCheck;
 import io.raftkms.consensus.ratis.PeerMethods;
 import io.raftkms.consensus.tls.MemberTls;
 import io.raftkms.consensus.tls.PemFiles;
@@ -57,6 +58,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -382,6 +384,7 @@ class ForeignCallersTest {
         CompletableFuture<InstallSnapshotReplyProto> answer = new CompletableFuture<>();
 
         RaftServerProtocolServiceGrpc.newStub(raftChannel(ownTls()))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(LeaderVersionCheck.headers()))
                 .installSnapshot(new StreamObserver<>() {
                     @Override
                     public void onNext(InstallSnapshotReplyProto reply) {
@@ -401,7 +404,7 @@ class ForeignCallersTest {
         assertThat(answer)
                 .failsWithin(RaftCluster.PATIENCE)
                 .withThrowableOfType(ExecutionException.class)
-                .withMessageContaining("FAILED_PRECONDITION");
+                .withMessageContaining("FAILED_PRECONDITION: the snapshot's term or membership is outdated");
         assertThat(cluster.leader().group()).isEqualTo(before);
     }
 

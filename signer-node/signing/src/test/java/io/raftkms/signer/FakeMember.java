@@ -121,7 +121,7 @@ public final class FakeMember implements ClusterMember {
 
     /** The other members run the first release, unless they have a reply already. */
     public void answerFirstRelease() {
-        byte[] facts = "{\"place\":{\"entryVersion\":1}}".getBytes(StandardCharsets.UTF_8);
+        byte[] facts = "{\"version\":\"1\",\"place\":{\"entryVersion\":1}}".getBytes(StandardCharsets.UTF_8);
         List.of(B, C).forEach(other -> statusReplies.putIfAbsent(other, facts));
     }
 

@@ -2,7 +2,6 @@ package io.raftkms.signer.program;
 
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.FailureReport;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MembersReport;
 import java.io.IOException;
@@ -76,10 +75,6 @@ public final class AdminAnswers implements AutoCloseable {
         }
         byte[] body = AdminJson.bytes(answer);
         String status = answer instanceof FailureReport ? "409 Conflict" : "200 OK";
-        if (answer == null && path.equals(AdminRoute.CHECK_REMOVAL.path())) {
-            // As an older release answers, which leaves the check to the command.
-            status = "404 Not Found";
-        }
         String head = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length + "\r\n\r\n";
         ByteBuffer reply = ByteBuffer.allocate(head.length() + body.length);
         reply.put(head.getBytes(StandardCharsets.US_ASCII)).put(body).flip();

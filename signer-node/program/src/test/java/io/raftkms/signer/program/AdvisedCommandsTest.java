@@ -49,7 +49,7 @@ class AdvisedCommandsTest {
             "RelayConfiguration.java");
 
     /** Their strings are names and patterns, not advice. */
-    private static final Set<String> NO_ADVICE = Set.of("OlderReasons.java", "GroupLayout.java", "VersionCommand.java");
+    private static final Set<String> NO_ADVICE = Set.of("GroupLayout.java", "VersionCommand.java");
 
     private static SourceCommands sources;
 

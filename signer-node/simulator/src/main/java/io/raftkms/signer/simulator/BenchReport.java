@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The result of {@code bench}. The JSON form is stable: fields may be added, but never changed or removed.
+ * The result of {@code bench}.
  *
  * @param schema always {@code raftkms-bench/1}
  * @param heights number of requested heights

@@ -73,7 +73,7 @@ public final class RawBytesLoad implements Load {
     }
 
     /**
-     * The result of {@code bench --raw-bytes}. The JSON form is stable: fields may be added, but never changed or removed.
+     * The result of {@code bench --raw-bytes}.
      *
      * @param schema always {@code raftkms-bench-raw/1}
      * @param bytes size of the content of each compact block

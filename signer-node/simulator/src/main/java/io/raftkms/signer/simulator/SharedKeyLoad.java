@@ -213,7 +213,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
     }
 
     /**
-     * The result of {@code bench --validators}. The JSON form is stable: fields may be added, but never changed or removed.
+     * The result of {@code bench --validators}.
      * Agreed requests are those on which the nodes agree, in contrast to conflicting ones.
      *
      * @param schema always {@code raftkms-bench-validators/1}

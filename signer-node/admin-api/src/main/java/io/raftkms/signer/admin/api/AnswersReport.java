@@ -11,13 +11,9 @@ import java.util.List;
 public record AnswersReport(List<Member> members) {
     /**
      * @param start differs after every restart of the member; null if it did not report
-     * @param terms the latest terms in which the member has heard a leader; empty from an older release
+     * @param terms the latest terms in which the member has heard a leader
      */
     public record Member(String name, String start, List<Answer> answers, List<Term> terms) {
-
-        public Member {
-            terms = terms == null ? List.of() : terms;
-        }
 
         public Member(String name, String start, List<Answer> answers) {
             this(name, start, answers, List.of());

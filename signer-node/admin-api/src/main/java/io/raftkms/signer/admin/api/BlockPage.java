@@ -6,8 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The record of some consecutive blocks of a chain, as members exchange and store it. The JSON form is final: fields may be
- * added, but never changed or removed.
+ * The record of some consecutive blocks of a chain, as members exchange and store it. Stored pages must stay readable.
  *
  * @param marks one {@link BlockMark#symbol} for each block
  * @param timeMs of the last block by the chain's clock. It orders the pages of a chain that was restarted at a lower height

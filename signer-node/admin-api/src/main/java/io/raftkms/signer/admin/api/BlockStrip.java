@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The last blocks of one chain. The JSON form is final: fields may be added, but never changed or removed.
+ * The last blocks of one chain.
  *
  * @param height of the last mark
  * @param marks one {@link BlockMark#symbol} for each block, the oldest first

@@ -16,13 +16,11 @@ import java.util.Optional;
  *     a stuck node looks; false if the chain makes blocks, or waits for a transaction; null if RPC fails, shows only nodes
  *     that are behind, or was not watched long enough
  * @param waitsAt the height that the chain cannot decide, {@code height + 1} or its first one; null unless {@code halted} is true
- * @param haltCorroborated whether the halt rests on more than the word of the validator's own nodes. Releases
- *     without {@code nodes} also counted a second own node
+ * @param haltCorroborated whether the halt rests on more than the word of the validator's own nodes.
  * @param trouble why RPC cannot be read, as {@code node HOST:PORT: reason}; null while one address works
  * @param keys the enrolled keys that are not sealed
- * @param otherChain a node that reports another chain id, if that is part of the trouble; null from older releases
- * @param nodes null from older releases
- * @param recent null from older releases, and before a commit was read
+ * @param otherChain a node that reports another chain id, if that is part of the trouble
+ * @param recent null before a commit was read
  */
 public record ChainObservation(
         String chainId,
@@ -125,9 +123,9 @@ public record ChainObservation(
      *     does not count, as {@link UncountedVotes} decides
      * @param proposalsLostInARow at how many of the newest heights with a proposal of this cluster another block was
      *     committed; 0 if the last such height is more than 100 blocks ago
-     * @param gaps into how many separate rows the {@code missed} commits fall; 0 from older releases
+     * @param gaps into how many separate rows the {@code missed} commits fall
      * @param presentInARow how many of the newest commits in a row have the key's vote, at most {@code blocksSeen}
-     * @param takeoverInARow how many of the {@code missedInARow} commits a takeover has cost; 0 from older releases
+     * @param takeoverInARow how many of the {@code missedInARow} commits a takeover has cost
      */
     public record KeyObservation(
             String address,

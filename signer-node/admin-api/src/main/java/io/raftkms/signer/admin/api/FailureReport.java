@@ -11,7 +11,6 @@ public record FailureReport(List<One> failures) {
     /**
      * @param code as RK-1502
      * @param toDo null if the general advice of the code applies
-     * @param remedies null from an older release
      */
     public record One(String code, String detail, String toDo, List<RemedyReport> remedies) {}
 

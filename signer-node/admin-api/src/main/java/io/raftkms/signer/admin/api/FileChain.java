@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param rpc the addresses without a path or a user name
  * @param maxHeights the different values of {@code max_height} of all its nodes, sorted; 0 stands for no limit
  * @param stopOnForeignSignature as {@link ChainDefinition#storedStop}
- * @param network the name in the setting; null if there is none, and from older releases
+ * @param network the name in the setting; null if there is none
  * @param addressPrefix null if it is unknown, or follows from the chain id
  * @param rpcCa the certificates of {@code rpc_ca} in PEM; null if there are none
  */

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param entry index of the log entry that holds it
  * @param milliseconds how long the change took
- * @param witnesses those of the voters that are witnesses; null from members of older versions
+ * @param witnesses those of the voters that are witnesses
  */
 public record GroupReport(
         long entry,

@@ -17,11 +17,6 @@ import java.util.Optional;
  */
 public record KeyHoldersReport(
         String self, List<Holder> holders, List<Chain> chains, List<String> enrolled, List<String> unused) {
-    /** An older member reports no unused keys. */
-    public KeyHoldersReport {
-        unused = unused == null ? List.of() : unused;
-    }
-
     /**
      * @param id name and nonce
      * @param address of its peer port
@@ -32,7 +27,7 @@ public record KeyHoldersReport(
      * @param encrypts whether it stores pushed keys encrypted
      * @param refusal why it stores no key now; null if it does
      * @param hostFingerprint of the host that has just answered for an invited member; null for other members, and if
-     *     the member is unreachable, has no usable host key, or was asked by an older release
+     *     the member is unreachable or has no usable host key
      * @param hostChanged whether the operator has confirmed a different host fingerprint before
      */
     public record Holder(

@@ -11,14 +11,10 @@ import java.util.List;
  * @param periodMs length of the periods in which each member counts its requests
  * @param lateMs signatures that take longer count as late
  * @param leaders changes of leadership that the asked member has seen, the oldest first
- * @param blocks of the chains of which a member has read commits; empty from older programs
+ * @param blocks of the chains of which a member has read commits
  */
 public record LiveReport(
         long periodMs, long lateMs, List<Member> members, List<LeaderChange> leaders, List<BlockStrip> blocks) {
-    public LiveReport {
-        blocks = blocks == null ? List.of() : blocks;
-    }
-
     /** @param blocks joined from those of the members, which the report then leaves out */
     public static LiveReport of(List<Member> members, List<LeaderChange> leaders, List<BlockStrip> blocks) {
         return new LiveReport(
@@ -37,7 +33,7 @@ public record LiveReport(
      * @param chains since the member's start; null if it did not report
      * @param requests number of requests in each period, the present period first; without the refused ones
      * @param slowestMs the slowest answer of each of these periods, 0 if there was none
-     * @param blocks what this member read while it led; absent from the JSON if there are none, and from older programs
+     * @param blocks what this member read while it led; absent from the JSON if there are none
      */
     public record Member(
             String name,
@@ -57,7 +53,7 @@ public record LiveReport(
             return new Member(name, null, List.of(), List.of(), List.of());
         }
 
-        /** False for the answer of an older program, which is a report of another kind. */
+        /** False for the facts with which 0.3.1 can answer while it starts. */
         @JsonIgnore
         public boolean isComplete() {
             return name != null && chains != null && requests != null && slowestMs != null;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param outside at how many of them it was not in the validator set
  * @param rows in the order of their heights
  * @param unreachable the members whose records are not included
- * @param newest the newest block of the whole record; null if there is none, and from an older member
+ * @param newest the newest block of the whole record; null if there is none
  * @param record null in the member's answer; the command adds it from the status
  */
 @NullMarked

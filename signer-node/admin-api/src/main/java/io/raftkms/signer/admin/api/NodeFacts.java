@@ -4,8 +4,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What RPC shows about the validator's own nodes, and what other nodes confirm. The JSON form is final: fields may be added,
- * but never changed or removed.
+ * What RPC shows about the validator's own nodes, and what other nodes confirm.
  *
  * @param syncingAt the newest block of the own nodes, if all of them that answer are catching up
  * @param stuckAt their newest block, if they get no other while the chain goes on

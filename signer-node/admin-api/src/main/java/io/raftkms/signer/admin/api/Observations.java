@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What one member has recently observed about a chain's way to its signatures. Times are milliseconds of that member's
  * monotonic clock, so another member can use only their distance from {@code nowMs}.
  *
- * @param by the member, as in {@link Asked#by}; null from older releases
+ * @param by the member, as in {@link Asked#by}
  * @param completeSinceMs the member has not forgotten any request that arrived later
  */
 @NullMarked
@@ -37,11 +37,9 @@ public record Observations(
     /**
      * Asks for the requests from a height on.
      *
-     * @param knownMs the caller has the requests of this last time. Null from an older release, which understands only those that the
-     *     asked member has answered itself
+     * @param knownMs the caller has the requests of this last time
      */
-    public record Question(
-            String chainId, long fromHeight, @Nullable Long knownMs) {
+    public record Question(String chainId, long fromHeight, long knownMs) {
         public Question {
             Objects.requireNonNull(chainId);
         }
@@ -64,12 +62,12 @@ public record Observations(
     /**
      * A request for a vote or a proposal, as one relay or member has measured it.
      *
-     * @param id the same in every copy and every later state of this measurement; 0 from older releases
-     * @param by who has measured, such as {@code relay val-1} or {@code member a}; null from older releases
+     * @param id the same in every copy and every later state of this measurement
+     * @param by who has measured, such as {@code relay val-1} or {@code member a}
      * @param key the hash code of the public key in hex, which tells the validators of one chain apart
      * @param block the hash code of a proposed block's hash
      * @param node the node's address if its relay has measured; otherwise null
-     * @param connection identifies the node's connection; 0 from older releases
+     * @param connection identifies the node's connection
      * @param code why it was not signed; null if it was
      */
     public record Asked(

@@ -13,8 +13,6 @@ public enum ObservedState {
 
     /** The link refuses requests without asking the ledger. */
     REFUSING,
-    /** As {@link #ADMITTED}. Only older releases send it. */
-    SLOW,
     /** The node uses the link. */
     ADMITTED,
     /** The link waits in the node's queue. */

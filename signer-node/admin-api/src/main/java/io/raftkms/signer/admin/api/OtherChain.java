@@ -4,8 +4,7 @@ import io.raftkms.signer.signing.link.LinkReasons;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A node whose RPC reports another chain id than the chain for which it is read. The JSON form is final: fields may be
- * added, but never changed or removed.
+ * A node whose RPC reports another chain id than the chain for which it is read.
  *
  * @param reported a {@linkplain LinkReasons#isPlainChainId plain chain id}, because advice puts it into a command
  * @param node its address, without a path or a credential

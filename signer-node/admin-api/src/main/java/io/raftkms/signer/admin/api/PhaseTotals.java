@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The total duration of each phase of signatures since the start of a member, in the order of the phases. The JSON
- * form is final: fields may be added, but never changed or removed.
+ * The total duration of each phase of signatures since the start of a member, in the order of the phases.
  *
  * @param phases the phases that have occurred
  */

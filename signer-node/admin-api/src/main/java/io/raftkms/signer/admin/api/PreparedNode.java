@@ -1,8 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 /**
- * A node of a prepared chain whose RPC has answered a member at least once. The JSON form is final: fields may be added,
- * but never changed or removed.
+ * A node of a prepared chain whose RPC has answered a member at least once.
  *
  * @param node its address, without a path or a credential
  * @param silent whether it no longer answers that member

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * changed or removed.
  *
  * @param state {@link #CURRENT}, {@link #STOPPED}, {@link #UNWATCHED} or {@link #INACTIVE}
- * @param ageMs of the newest recorded block; null if there is none, or if the member is too old to tell
+ * @param ageMs of the newest recorded block; null if there is none
  * @param problem what is wrong with the chain or its RPC now; null if the status knows of nothing
  * @param next what to do about the problem
  */

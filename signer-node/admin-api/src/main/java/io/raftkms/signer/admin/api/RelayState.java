@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param notReady why a vote would not be signed; null if it would be signed
  * @param links each as {@code CHAIN@ADDRESS: state}
  * @param warnings what needs attention, one sentence each
- * @param members the voters with keys; null from older releases, like the remaining fields
+ * @param members the voters with keys
  * @param nodes the links with their details
  * @param obstacles all reasons why votes would not be signed
  */

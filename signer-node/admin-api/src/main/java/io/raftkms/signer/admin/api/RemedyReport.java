@@ -51,15 +51,14 @@ public record RemedyReport(
      * the other steps may be unsafe without it.
      *
      * @param sentence null if there is no advice
-     * @param reports null from an older release
      */
     public static Advice advice(String sentence, List<RemedyReport> reports) {
         if (sentence == null) {
             return Advice.NONE;
         }
-        List<RemedyReport> sent = reports == null ? List.of() : reports;
-        List<Remedy> known = sent.stream().flatMap(one -> one.remedy().stream()).toList();
-        return Advice.restored(sentence, known.size() == sent.size() ? known : List.of());
+        List<Remedy> known =
+                reports.stream().flatMap(one -> one.remedy().stream()).toList();
+        return Advice.restored(sentence, known.size() == reports.size() ? known : List.of());
     }
 
     private Optional<Remedy> remedy() {

@@ -8,8 +8,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param name of the member
  * @param successor name of the member that takes its place, which must be able to sign with every enrolled key; or null
  * @param allowNoSpare whether a threshold key may be left with only as many shares as a signature needs
- * @param newcomer in place of a successor: the member that gets its shares after this removal; or null. An older leader
- *     ignores it.
+ * @param newcomer in place of a successor: the member that gets its shares after this removal; or null
  */
 public record RemoveMemberRequest(
         String name,

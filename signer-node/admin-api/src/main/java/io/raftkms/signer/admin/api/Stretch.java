@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The sum of up to an hour of a chain's {@link BlockPage}s. Members exchange the JSON form: fields may be added, but never
- * changed or removed.
+ * The sum of up to an hour of a chain's {@link BlockPage}s. Members exchange it as JSON.
  *
  * @param startMs the time of the block before the first, by the chain's clock; an estimate after a gap
  * @param endMs the time of the last block

@@ -35,14 +35,10 @@ public record WeekReport(
     /**
      * Numbers of blocks for each period, the oldest first.
      *
-     * @param takeover how many of the missed blocks a takeover has cost; null from older releases
+     * @param takeover how many of the missed blocks a takeover has cost
      */
     public record Periods(
-            List<Long> voted,
-            List<Long> missed,
-            List<Long> outside,
-            List<Long> notSeen,
-            @Nullable List<Long> takeover) {}
+            List<Long> voted, List<Long> missed, List<Long> outside, List<Long> notSeen, List<Long> takeover) {}
 
     /**
      * One fault with all that it cost.

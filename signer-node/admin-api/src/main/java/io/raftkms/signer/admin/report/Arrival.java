@@ -9,8 +9,7 @@ import java.util.Set;
 
 /**
  * What a member says about itself while its addition is the cluster's last change of membership. A replacement adds the
- * new member first and removes the old one last, and stores nothing in between. The JSON form is final: fields may be
- * added, but never changed or removed.
+ * new member first and removes the old one last, and stores nothing in between.
  *
  * @param argument the member as {@code cluster replace} takes it
  * @param unheard the names of the members that have not answered it since its start

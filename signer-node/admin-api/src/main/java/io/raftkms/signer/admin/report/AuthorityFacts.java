@@ -6,8 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The CAs that a running member or relay uses, by the fingerprints of their certificates. The JSON form is final: fields
- * may be added, but never changed or removed.
+ * The CAs that a running member or relay uses, by the fingerprints of their certificates.
  *
  * @param issuer the CA of its own certificate; null for a relay with a self-signed certificate
  * @param trusted the CAs whose certificates it accepts

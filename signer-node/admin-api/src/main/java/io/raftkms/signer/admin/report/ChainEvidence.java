@@ -267,7 +267,7 @@ record ChainEvidence(
 
     /**
      * Whether a vote that only the validator's nodes have could be what the chain waits for. That cannot be ruled out
-     * under an older leader, or if a stopped node has the vote that was refused to another.
+     * while the leader reports nothing about the nodes, or if a stopped node has the vote that was refused to another.
      */
     boolean mayNeed(HeldVote vote) {
         return !nodes().voteDelivered()

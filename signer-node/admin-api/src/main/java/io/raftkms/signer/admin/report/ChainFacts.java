@@ -16,11 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * What a member knows about its chains beyond the ledger and the links. The JSON form is final: fields may be added, but
- * never changed or removed.
+ * What a member knows about its chains beyond the ledger and the links.
  *
  * @param confirmations whether the version of the log lets RPC confirm a mark; only 0.3.1 reads this
  * @param observed what RPC shows; empty except on the leader
@@ -28,10 +26,10 @@ import java.util.stream.Stream;
  * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its
  *     operator accepts that
  * @param defined the chains that the cluster defines, also removed ones
- * @param traits of the chains that have any; null from releases without the setting {@code network}
+ * @param traits of the chains that have any
  * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
  * @param procedures what the member has seen of unfinished procedures
- * @param missed by chain id, a miss that is typical of the latest losses; empty except on the leader, and from older releases
+ * @param missed by chain id, a miss that is typical of the latest losses; empty except on the leader
  */
 public record ChainFacts(
         boolean confirmations,
@@ -43,9 +41,9 @@ public record ChainFacts(
         List<Recovered> recovered,
         ProcedureFacts procedures,
         Map<String, Miss> missed) {
-    /** For members of older releases, which report none of this. */
+    /** For a member that does not answer. */
     static final ChainFacts NONE =
-            new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of(), null, null);
+            new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), null, null);
 
     public ChainFacts {
         defined = defined == null ? List.of() : defined;
@@ -75,15 +73,7 @@ public record ChainFacts(
     public record Traits(String chainId, String network, String addressPrefix) {}
 
     Optional<Traits> traitsOf(String chainId) {
-        return Stream.ofNullable(traits)
-                .flatMap(List::stream)
-                .filter(one -> one.chainId().equals(chainId))
-                .findFirst();
-    }
-
-    /** Whether the member's release cannot serve this network. Older releases know {@code raw_bytes}. */
-    public boolean tooOldFor(Network network) {
-        return traits == null && network.needsSetting() && !network.equals(Network.ofRawBytes());
+        return traits.stream().filter(one -> one.chainId().equals(chainId)).findFirst();
     }
 
     /** @param enrolling the command that enrols a key */

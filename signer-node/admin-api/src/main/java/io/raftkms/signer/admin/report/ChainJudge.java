@@ -23,8 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides whether one chain signs. It looks only at a report, so every member says the same, and a command can judge the
- * report of an older member. A chain signs only if a signature was seen.
+ * Decides whether one chain signs. It looks only at a report, so every member and every command says the same. A chain signs only if a signature was seen.
  *
  * <table>
  * <caption>The first row that applies</caption>
@@ -84,7 +83,7 @@ final class ChainJudge {
         this.keys = new KeyTroubles(report, chain, new DefinedTroubles(report, chain), requests);
         this.nodes = new NodeTroubles(report, chain, requests);
         this.networks = new NetworkTroubles(report, chain);
-        this.misses = new MissTroubles(report, chain, networks);
+        this.misses = new MissTroubles(report, chain);
         this.vote =
                 chain.haltedAt().map(height -> HeldVote.at(height, chain)).orElseGet(() -> HeldVote.withoutRpc(chain));
     }
@@ -184,7 +183,7 @@ final class ChainJudge {
                 misses.measured().map(Miss::cause).orElse(null));
     }
 
-    /** Includes the blocks of earlier leaders, as the web UI's strip does. An older leader counts only its own. */
+    /** Includes the blocks of earlier leaders, as the web UI's strip does. */
     private Optional<Tally> tally() {
         return chain.observedKeys().stream()
                 .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
@@ -241,7 +240,7 @@ final class ChainJudge {
                         && kind.word().equals(problem.code()));
     }
 
-    /** The asked member's prefix comes first. Older members report none. */
+    /** The asked member's prefix comes first. */
     private List<ChainStatus.Address> addresses() {
         Optional<String> prefix = report.answering().stream()
                 .sorted(Comparator.comparing(member -> !member.name().equals(report.self())))
@@ -289,10 +288,9 @@ final class ChainJudge {
      * must not hide them: their cause is added, and a refusal for another reason comes first.
      */
     private Optional<ChainTrouble> mismatch(Optional<ChainTrouble> request) {
-        // Older members and relays do not know the code of this refusal.
         if (request.filter(one -> one.state() != ChainState.UNANSWERED)
                 .flatMap(ChainTrouble::reason)
-                .filter(code -> code != ReasonCode.WRONG_NETWORK && code != ReasonCode.UNKNOWN)
+                .filter(code -> code != ReasonCode.WRONG_NETWORK)
                 .isPresent()) {
             return Optional.empty();
         }
@@ -425,7 +423,7 @@ final class ChainJudge {
                                 + height,
                         "check the node's peers. If it is not cut off from the other validators, look for an invalid"
                                 + " signature in the node's log; "
-                                + networks.ifFork() + ". Restart the node after the fix")));
+                                + NetworkTroubles.IF_FORK + ". Restart the node after the fix")));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
@@ -436,7 +434,7 @@ final class ChainJudge {
                         "proposals of " + chain.id() + " are signed, but do not become blocks",
                         "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
                                 + " were signed, but did not become blocks",
-                        "look for an invalid or late block in the node's log; " + networks.ifFork()
+                        "look for an invalid or late block in the node's log; " + NetworkTroubles.IF_FORK
                                 + ". This state clears when a proposal becomes a block, or 100 blocks after"
                                 + " the last lost proposal")));
     }

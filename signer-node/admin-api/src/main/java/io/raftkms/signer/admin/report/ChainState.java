@@ -9,7 +9,7 @@ import java.util.Locale;
  * change it.
  */
 public enum ChainState implements ProblemCode {
-    /** The chain lacks the setting {@code network} or has a wrong one, or a member or relay is too old for it. */
+    /** The chain lacks the setting {@code network} or has a wrong one. */
     NETWORK_MISMATCH("network mismatch"),
     /** The node's last request was refused. */
     REFUSED("refused"),

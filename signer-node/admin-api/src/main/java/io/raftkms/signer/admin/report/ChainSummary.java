@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The lines of all chains in one line, for the top of the status, {@code top} and the web UI. Chains that are prepared or
- * have left the cluster are not counted. The JSON form is final: fields may be added, but never changed or removed.
+ * have left the cluster are not counted.
  *
  * @param signing how many chains sign
  * @param total how many chains are expected to sign

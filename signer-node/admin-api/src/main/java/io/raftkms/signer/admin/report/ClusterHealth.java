@@ -14,14 +14,10 @@ import java.util.Optional;
  * @param cause null if the cluster is healthy
  * @param next what to do; null if the cluster is healthy
  * @param remedies the steps of {@code next}
- * @param code that of the problem; null if the cluster is healthy, and from older releases
+ * @param code that of the problem; null if the cluster is healthy
  */
 public record ClusterHealth(
         boolean healthy, String headline, String cause, String next, List<RemedyReport> remedies, String code) {
-    public ClusterHealth {
-        remedies = remedies == null ? List.of() : remedies;
-    }
-
     public static ClusterHealth of(Optional<Problem> fault) {
         return fault.map(why -> new ClusterHealth(
                         false,

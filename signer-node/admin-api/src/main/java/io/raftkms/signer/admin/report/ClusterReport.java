@@ -6,7 +6,6 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.KeyReport;
-import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -40,17 +39,9 @@ public record ClusterReport(
         List<UnusedKey> unusedKeys,
         ClusterHealth health,
         @JsonIgnore Once<Assessment> assessed) {
-    /** Members of older releases do not report their health. One that hears a leader with keys counts as healthy. */
     public ClusterReport {
         assessed = assessed == null ? new Once<>() : assessed;
         unusedKeys = unusedKeys == null ? List.of() : unusedKeys;
-        if (health == null) {
-            boolean healthy = ready || isLed(leader, members);
-            health = ClusterHealth.of(
-                    healthy
-                            ? Optional.empty()
-                            : Optional.of(ProblemKind.UNKNOWN.seen(cause, RemedyReport.advice(next, null))));
-        }
     }
 
     public ClusterReport notReadyFor(Problem why) {
@@ -179,10 +170,6 @@ public record ClusterReport(
 
     /** Whether the member that was asked hears a leader that is no witness. */
     boolean isLed() {
-        return isLed(leader, members);
-    }
-
-    private static boolean isLed(String leader, List<Member> members) {
         return leader != null && members.stream().noneMatch(one -> one.name().equals(leader) && one.witness());
     }
 
@@ -222,11 +209,6 @@ public record ClusterReport(
             Long behind,
             MemberFacts facts,
             boolean listener) {
-        /** An older release reports a listener only by its role. */
-        public Member {
-            listener = listener || "listener".equals(role);
-        }
-
         /** Whether it should have every key. */
         public boolean holdsKeys() {
             return !witness() && !listener;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * <tr><td>the member does not answer the one that was asked<td>always
  * <tr><td>the probe has failed only once<td>not yet
  * <tr><td>the port was opened after the probe<td>no longer
- * <tr><td>the port is not open yet, or an older release does not say<td>unless it only looks closed
+ * <tr><td>the port is not open yet<td>unless it only looks closed
  * </table>
  */
 @NullMarked
@@ -99,7 +99,7 @@ public final class Connections {
                 .isPresent();
     }
 
-    /** Whether the member has opened its Raft port; empty if it does not answer, or runs an older release. */
+    /** Whether the member has opened its Raft port; empty if it does not answer. */
     public Optional<Boolean> hasStartedRaft(String name) {
         return named(name).flatMap(Connections::reach).map(facts -> facts.raftOpenMs() != null);
     }
@@ -142,7 +142,7 @@ public final class Connections {
         return groups;
     }
 
-    /** Only a probe of the port shows that another member answers there, or that an older release cannot connect. */
+    /** Only a probe of the port shows that another member answers there. */
     private List<String> unreachedBy(Member caller) {
         List<String> reported = reach(caller).map(ReachFacts::unreached).orElse(List.of());
         return members.stream()
@@ -192,7 +192,7 @@ public final class Connections {
                 unexplained.isEmpty() ? all.advice() : Advice.of(all.advice(), ". Also: ", unprobed(unexplained)));
     }
 
-    /** For the first seconds of a silence, and for the reports of older releases. */
+    /** For the first seconds of a silence. */
     static Advice unprobed(List<String> silent) {
         return Advice.of(
                         "if " + String.join(" or ", silent)

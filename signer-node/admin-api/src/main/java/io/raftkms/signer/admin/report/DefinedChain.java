@@ -19,16 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a member says about a chain that the cluster defines. The JSON form is final: fields may be added, but never
- * changed or removed.
+ * What a member says about a chain that the cluster defines.
  *
  * @param fault why the member cannot open its key or its links; null if it can, or if it was never given the key
  * @param noiseIdentity the peer id with which the member dials the chain's {@code noise://} nodes; null if it dials none
  * @param address of the chain's key, upper-case hex
  * @param nextAddress of the key of a pending rotation; null if there is none
- * @param threshold how many shares sign; null for a whole key, and from older releases
- * @param relays the names of the relays that the definition lists; empty from older releases
- * @param problems the source of {@code fault}; empty from older releases
+ * @param threshold how many shares sign; null for a whole key
+ * @param relays the names of the relays that the definition lists
+ * @param problems the source of {@code fault}
  */
 public record DefinedChain(
         String chainId,
@@ -81,9 +80,6 @@ public record DefinedChain(
     /** @param member the one that says this */
     List<Problem> problemsOn(String member) {
         String where = "chain " + chainId + " on member " + member + ": ";
-        if (fault != null && problems.isEmpty()) {
-            return List.of(ProblemKind.UNKNOWN.seen(where + fault, OlderWarnings.advice(fault, member)));
-        }
         return problems.stream()
                 .map(one -> one.problem().after(where).ofMember(member))
                 .toList();

@@ -44,8 +44,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     private Optional<Advice> firstSupply() {
         return Optional.of(without(chain.holders()))
                 .filter(lacking -> !lacking.isEmpty())
-                .map(lacking ->
-                        upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
+                .map(lacking -> missingShares(lacking).orElseGet(this::push));
     }
 
     private String missing() {
@@ -106,16 +105,6 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 ChainState.NOT_CONFIGURED,
                 "chain " + chain.id() + " is removed, but its key is not sealed",
                 Remedy.run("chain remove").with(chain.id(), "--retire"));
-    }
-
-    /** The advice for these members, which lack the key. */
-    Advice supply(List<String> lacking) {
-        return upgrade(lacking).orElseGet(this::push);
-    }
-
-    /** A push does not help a member that is too old to accept the definition. */
-    private Optional<Advice> upgrade(List<String> lacking) {
-        return new NetworkTroubles(report, chain).upgradeOf(lacking).map(Advice::of);
     }
 
     /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */

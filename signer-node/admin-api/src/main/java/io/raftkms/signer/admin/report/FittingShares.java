@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A threshold key, as the members that answer report it together. The JSON form is stable: fields may be added, but never
- * changed or removed.
+ * A threshold key, as the members that answer report it together.
  *
  * @param publicKey lower-case hex
  * @param chains the chains for which members have the key

@@ -1,34 +1,23 @@
 package io.raftkms.signer.admin.report;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.network.Network;
-import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
-import io.raftkms.protocol.signbytes.BlockId;
-import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.config.NetworkSetting;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What a relay says about itself.
  *
  * @param version of its program
  * @param warnings what needs attention, one sentence each
- * @param instance its host name and HTTP port, which tell its copies apart; null from older releases
- * @param process a random number that it chose at its start; null from older releases
- * @param networks the names of the networks that it can serve; null from older releases
- * @param authorities null from older releases
- * @param unreachable the peer ports that it cannot reach. For members of older releases, they are warnings too
+ * @param instance its host name and HTTP port, which tell its copies apart
+ * @param process a random number that it chose at its start
+ * @param networks the names of the networks that it can serve; only 0.3.1 reads them
+ * @param unreachable the peer ports that it cannot reach. They are warnings too
  * @param waiting true from the new process of an update, while the old process still reports for the relay
- * @param journal what it has measured since this member last answered; null from older releases
+ * @param journal what it has measured since this member last answered
  */
 public record FromRelay(
         String version,
@@ -42,9 +31,6 @@ public record FromRelay(
         boolean waiting,
         JournalPage journal) {
     private static final int MOST_MEMBERS = 16;
-
-    private static final Set<KeyType> KEYS_OF_OLDER =
-            Set.of(KeyType.ED25519, KeyType.SECP256K1, KeyType.BLS12_381, KeyType.ML_DSA_65);
 
     public FromRelay {
         unreachable = Objects.requireNonNullElse(unreachable, List.of());
@@ -64,26 +50,6 @@ public record FromRelay(
     public FromRelay withWaiting(boolean waits) {
         return new FromRelay(
                 version, links, warnings, instance, process, networks, authorities, unreachable, waits, journal);
-    }
-
-    /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */
-    public boolean serves(Network network) {
-        return !network.needsSetting()
-                || (networks == null ? network.equals(Network.ofRawBytes()) : networks.contains(network.name()));
-    }
-
-    /** Whether the relay passes on votes with this key. One that does not know a network takes its votes for upstream's. */
-    public boolean servesVotes(Network network, KeyId key) {
-        if (serves(network)) {
-            return reads(key.publicKey());
-        }
-        Vote nilPrevote = new Vote(1, 1, 0, BlockId.NIL, Instant.EPOCH, ByteString.EMPTY, true, Optional.empty());
-        return reads(key.publicKey()) && network.fits(new SignVote(key.chainId(), nilPrevote, false), key.publicKey());
-    }
-
-    /** An older relay drops a member's whole answer, for all of its chains, if it cannot read one key in it. */
-    public boolean reads(ConsensusPublicKey key) {
-        return networks != null || KEYS_OF_OLDER.contains(key.type());
     }
 
     /**
@@ -128,8 +94,9 @@ public record FromRelay(
 
     private static LinkFacts plain(LinkFacts link) {
         MemberFacts.Answers said = link.answers();
-        if (link.validator() == null || link.state() == null || said == null) {
-            throw new IllegalArgumentException("a link in the relay's report is missing its node, state or answers");
+        if (link.validator() == null || link.state() == null || said == null || link.reasons() == null) {
+            throw new IllegalArgumentException(
+                    "a link in the relay's report is missing its node, state, answers or reasons");
         }
         long failures = said.failedMs() == null ? 0 : said.failures();
         return new LinkFacts(

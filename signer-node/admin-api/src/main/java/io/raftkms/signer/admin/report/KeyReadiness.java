@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -62,8 +61,8 @@ public final class KeyReadiness {
     /** Why the members cannot sign. A member that does not answer is only one of the {@link #notes}. */
     public Optional<Failure> unusable() {
         if (!lacking().isEmpty()) {
-            return tooOld().or(() -> refusal(
-                    "the key of " + id + " is missing or unusable on " + String.join(", ", lacking()), supplyKey()));
+            return refusal(
+                    "the key of " + id + " is missing or unusable on " + String.join(", ", lacking()), supplyKey());
         }
         int needed = definition
                 .map(chain -> Objects.requireNonNullElse(keys.applyTo(chain).threshold(), 1))
@@ -108,19 +107,6 @@ public final class KeyReadiness {
                         Advice.of(
                                 "Keep the old signer running. To see how to correct the threshold, run: ",
                                 Remedy.run("cluster status").chain(id).asOptional())));
-    }
-
-    /** An older member rejects a definition with a network that it does not know, so a push would not help it. */
-    private Optional<Failure> tooOld() {
-        Network network = definition.flatMap(ChainDefinition::namedNetwork).orElseGet(Network::stock);
-        List<String> older = names(
-                member -> member.facts() != null && member.facts().chains().tooOldFor(network));
-        return older.isEmpty()
-                ? Optional.empty()
-                : refusal(
-                        "the raftkms version on " + String.join(", ", older) + " does not support " + network.setting(),
-                        Advice.of(
-                                "Upgrade raftkms on those members (docs/maintain.md#upgrade), then run the same command again."));
     }
 
     /** One member that can dial the node is enough, but a node admits only one noise identity. */

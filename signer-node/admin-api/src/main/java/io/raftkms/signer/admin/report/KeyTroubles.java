@@ -177,7 +177,7 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
                             "read the log of member " + leader.name() + ", and test the key there: ",
                             Remedy.run("doctor").onLeader().asOptional())
                     : chain.isDefined()
-                            ? defined.supply(List.of(leader.name()))
+                            ? defined.push()
                             : Advice.of(
                                     "add the chain and its key to the configuration of member " + leader.name()
                                             + ", then run there: ",

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param lastAsked h/r/s of the last vote or proposal request, null before the first
  * @param lastError why the last connection ended, null if nothing is wrong
  * @param roundTripMs round trip to the node, measured at the last connect; null if unknown
- * @param answers what became of the last votes and proposals; null if the member does not report it
+ * @param answers what became of the last votes and proposals
  * @param reasons the codes of {@code lastError} and of the requests that got no signature
  * @param resolvedMs age of the last request, if it got no signature for a cause that has ended since, or before a change
  *     of the network; else null
@@ -37,14 +37,6 @@ public record LinkFacts(
         Answers answers,
         LinkReasons reasons,
         Long resolvedMs) {
-    /** Older members and relays send no reasons, so these are read from their sentences. */
-    public LinkFacts {
-        if (reasons == null) {
-            Answers said = answers == null ? new Answers(null, 0, 0, null, false, null) : answers;
-            reasons = LinkReasons.ofOlder(
-                    lastError, lastAsked, said.failures(), said.failedMs(), said.refused(), said.reason());
-        }
-    }
 
     public static List<LinkFacts> of(List<LinkStatus> links, Instant now) {
         return links.stream().map(link -> of(link, now)).toList();

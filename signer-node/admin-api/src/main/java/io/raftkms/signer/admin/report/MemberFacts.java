@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * @param outdatedJava a sentence, if the Java that it runs has been updated or removed since its start; else null, and
  *     absent from the JSON
  * @param problems the source of {@code commits}, {@code warnings} and the warnings of the certificate and the disk, in
- *     that order; null if an older member sent or passed on the facts
+ *     that order
  */
 public record MemberFacts(
         String version,
@@ -93,8 +93,7 @@ public record MemberFacts(
     }
 
     public boolean leads(String name) {
-        // Members of older versions say only why they lead.
-        return follows == null ? place != null && place.whyLeader() != null : follows.equals(name);
+        return name.equals(follows);
     }
 
     public boolean drained() {
@@ -172,7 +171,6 @@ public record MemberFacts(
      * @param until when it expires, RFC 3339
      * @param authorityUntil when the CA's certificate expires
      * @param warning message code and sentence if one of them expires soon, else null
-     * @param authorities null from an older release
      */
     public record Certificate(
             String serial, String until, String authorityUntil, String warning, AuthorityFacts authorities) {}

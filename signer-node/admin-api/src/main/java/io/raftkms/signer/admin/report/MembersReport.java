@@ -46,11 +46,9 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                         chains.defined().stream()
                                 .filter(chain -> wanted.test(chain.chainId()))
                                 .toList(),
-                        chains.traits() == null
-                                ? null
-                                : chains.traits().stream()
-                                        .filter(chain -> wanted.test(chain.chainId()))
-                                        .toList(),
+                        chains.traits().stream()
+                                .filter(chain -> wanted.test(chain.chainId()))
+                                .toList(),
                         chains.recovered(),
                         null,
                         null),

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Why commits lack the validator's vote, in a row or scattered. The counts show that they do; only a measured {@link Miss} blames a part. */
 @NullMarked
-record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles networks) {
+record MissTroubles(ClusterReport report, ChainEvidence chain) {
     /** Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. RaftkmsMissingBlocks has the same limit. */
     private static final int MISSED_PERCENT = 20;
 
@@ -96,7 +96,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
                 + measured().map(miss -> ": " + miss.explanation()).orElse("");
         String advice = measured()
                 .map(this::advice)
-                .orElse(signed ? networks.ifFork() : "if the node has just come back, wait for three blocks");
+                .orElse(signed ? NetworkTroubles.IF_FORK : "if the node has just come back, wait for three blocks");
         Remedy list = Remedy.run("chain missed").with(chain.id()).asOptional();
         Problem why = ProblemKind.MISSED_BLOCKS.because(
                 validator + " is missing blocks", cause, advice + ". To see the cause of each miss, run: ", list);
@@ -125,7 +125,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain, NetworkTroubles n
             case SLOW_DISK -> "measure that disk with " + doctor + ", and move other load off it or use a faster one";
             case SLOW_KEY -> "check the key's device or the holders of its shares, and the connections to them";
             case REFUSED -> "if the refusals have ended, wait for three blocks. Otherwise read the leader's log";
-            case SIGNED_IN_TIME -> "check the node's peers, clock and load; " + networks.ifFork();
+            case SIGNED_IN_TIME -> "check the node's peers, clock and load; " + NetworkTroubles.IF_FORK;
             case OTHERS_MISSED, LEFT_OUT, TAKEOVER -> "there is nothing to repair at this validator";
             case CATCHING_UP -> "wait until the node has caught up. If this recurs, fix what the node waited for";
             case NODE_UNREACHABLE, NODE_OR_NETWORK -> "check both the node's log and its network to the members";

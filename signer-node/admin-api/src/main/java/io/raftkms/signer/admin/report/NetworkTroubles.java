@@ -6,17 +6,15 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.config.NetworkSetting;
-import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Whether the members and relays serve a chain as the network that it is. This only reports: links and the leader refuse
+ * Whether the members serve a chain as the network that it is. This only reports: links and the leader refuse
  * what would be wrong bytes, and go on signing the votes that are right.
  *
  * <table>
@@ -27,17 +25,20 @@ import java.util.stream.Stream;
  * <tr><td>a public chain of a network has this id<td>that one
  * </table>
  *
- * <p>A member or relay that lacks the setting, or is too old for it, makes the chain's state while it leads or serves
+ * <p>A member that lacks the setting makes the chain's state while it leads or serves
  * the node. Until then it causes a warning.
  */
 final class NetworkTroubles {
+    /** Advice for a fork that neither its key, its id nor its requests show. */
+    static final String IF_FORK =
+            "if the chain runs a fork of CometBFT, check the chain's network setting (docs/reference/networks.md)";
+
     private final ClusterReport report;
     private final ChainEvidence chain;
     /** The members that have the chain, the asked one first. */
     private final List<Member> members;
 
-    private final Optional<Need> need;
-    private final List<Mismatch> mismatches;
+    private final Optional<Mismatch> mismatch;
 
     /**
      * @param sign what shows the network, as a clause
@@ -51,21 +52,15 @@ final class NetworkTroubles {
     NetworkTroubles(ClusterReport report, ChainEvidence chain) {
         this.report = report;
         this.chain = chain;
-        // An older member also drops the settings of the others from its report.
-        boolean reported =
-                report.answering(report.self()).filter(self -> !isOlder(self)).isPresent();
         this.members = report.answering().stream()
-                .filter(member -> reported && has(member))
+                .filter(this::has)
                 .sorted(Comparator.comparing((Member member) -> !member.name().equals(report.self()))
                         .thenComparing(Member::name))
                 .toList();
-        this.need = members.isEmpty()
+        Optional<Need> need = members.isEmpty()
                 ? Optional.empty()
                 : ofKey().or(this::ofRequests).or(this::ofSettings).or(this::ofChainId);
-        // Upgrades come first, because an older member refuses a file with the setting.
-        this.mismatches = Stream.of(need.flatMap(this::olderMembers), need.flatMap(this::lacking), olderRelays())
-                .flatMap(Optional::stream)
-                .toList();
+        this.mismatch = need.flatMap(this::lacking);
     }
 
     /** The setting of the asked member, or of another one if it lacks the chain. */
@@ -74,19 +69,19 @@ final class NetworkTroubles {
     }
 
     Optional<ChainTrouble> find() {
-        return mismatches.stream().filter(Mismatch::acute).findFirst().map(mismatch -> {
+        return mismatch.filter(Mismatch::acute).map(acute -> {
             Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
                     .filter(code -> chain.lastUnsigned()
                             .filter(NetworkTroubles::isRefused)
                             .isPresent());
             boolean canSign = chain.signs() || (refusal.isEmpty() && ofKey().isEmpty());
-            return new ChainTrouble(ChainState.NETWORK_MISMATCH, canSign, refusal, mismatch.why());
+            return new ChainTrouble(ChainState.NETWORK_MISMATCH, canSign, refusal, acute.why());
         });
     }
 
-    /** One sentence for each mismatch that the chain's line does not show. */
+    /** The mismatch, unless the chain's line shows it. */
     List<Problem> warnings(ChainStatus line) {
-        return mismatches.stream()
+        return mismatch.stream()
                 .map(Mismatch::why)
                 .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
                 .toList();
@@ -94,34 +89,7 @@ final class NetworkTroubles {
 
     /** Whether there is a mismatch, in the chain's line or in a warning. */
     boolean anyMismatch() {
-        return !mismatches.isEmpty();
-    }
-
-    /** The advice for those of these members that are too old for the chain's network; empty if none is. */
-    Optional<String> upgradeOf(List<String> names) {
-        return need.map(one -> tooOld(one).stream()
-                        .filter(member -> names.contains(member.name()))
-                        .toList())
-                .filter(older -> !older.isEmpty())
-                .map(NetworkTroubles::upgrade);
-    }
-
-    /** Advice for a fork that neither its key, its id nor its requests show. Older releases serve no fork. */
-    String ifFork() {
-        String upgrade = chain.links().stream()
-                .filter(HeldLink::admitted)
-                .map(HeldLink::holder)
-                .filter(holder -> holder.kind() == HolderKind.RELAY
-                        ? !members.isEmpty()
-                                && relayReports()
-                                        .filter(relay -> relay.name().equals(holder.name()))
-                                        .allMatch(relay -> relay.process() == null)
-                        : members.stream().anyMatch(one -> one.name().equals(holder.name()) && isOlder(one)))
-                .findFirst()
-                .map(holder -> "upgrade " + holder + ", and ")
-                .orElse("");
-        return "if the chain runs a fork of CometBFT, " + upgrade
-                + "check the chain's network setting (docs/reference/networks.md)";
+        return mismatch.isPresent();
     }
 
     private Optional<Need> ofKey() {
@@ -175,7 +143,7 @@ final class NetworkTroubles {
 
     private Optional<Mismatch> lacking(Need need) {
         List<Member> lacking = members.stream()
-                .filter(member -> !isOlder(member) && !serves(member, need.network()))
+                .filter(member -> !serves(member, need.network()))
                 .toList();
         if (lacking.isEmpty()) {
             return Optional.empty();
@@ -224,67 +192,6 @@ final class NetworkTroubles {
                 .then(restart);
     }
 
-    /** An older member rejects a definition with the setting, so it has neither the key nor a link. */
-    private List<Member> tooOld(Need need) {
-        return report.answering().stream()
-                .filter(member -> has(member) || (chain.isDefined() && !chain.isRemoved() && member.holdsKeys()))
-                .filter(member -> member.facts().chains().tooOldFor(need.network()))
-                .toList();
-    }
-
-    private static String upgrade(List<Member> older) {
-        return "upgrade " + names(older) + " (docs/maintain.md#upgrade)";
-    }
-
-    private Optional<Mismatch> olderMembers(Need need) {
-        List<Member> older = tooOld(need);
-        if (older.isEmpty()) {
-            return Optional.empty();
-        }
-        String headline = "chain " + chain.id() + " needs a newer raftkms on " + names(older);
-        return Optional.of(new Mismatch(
-                ChainState.NETWORK_MISMATCH.because(
-                        headline,
-                        headline + ": the installed release does not support " + NetworkSetting.line(need.network()),
-                        upgrade(older)),
-                isActive(older)));
-    }
-
-    /** Such a relay gets no key unless it can pass on the votes, so it may not dial at all. */
-    private Optional<Mismatch> olderRelays() {
-        List<String> older = relayReports()
-                .filter(relay -> relay.reachable() && relay.tooOldFor().contains(chain.id()))
-                .map(RelayReport::name)
-                .distinct()
-                .sorted()
-                .toList();
-        if (older.isEmpty()) {
-            return Optional.empty();
-        }
-        String relays = (older.size() == 1 ? "relay " : "relays ") + String.join(", ", older);
-        String headline = "chain " + chain.id() + " needs a newer raftkms on " + relays;
-        String unknown = need.map(Need::network)
-                .filter(network -> network.needsSetting() && !network.equals(Network.ofRawBytes()))
-                .map(NetworkSetting::line)
-                .orElse("the type of the chain's key");
-        boolean acute = chain.links().stream()
-                .filter(HeldLink::admitted)
-                .allMatch(link -> link.relayed() && older.contains(link.holder().name()));
-        return Optional.of(new Mismatch(
-                ChainState.NETWORK_MISMATCH.because(
-                        headline,
-                        headline + ": the installed release does not support " + unknown,
-                        "upgrade " + relays + " (docs/maintain.md#upgrade)"),
-                acute));
-    }
-
-    /** What every member has heard, since an older one passes on less about the same relay. */
-    private Stream<RelayReport> relayReports() {
-        return report.answering().stream()
-                .flatMap(member -> Stream.ofNullable(member.facts().relays()))
-                .flatMap(List::stream);
-    }
-
     /** A setting that only a newer release knows is taken to be right. */
     private boolean serves(Member member, Network needed) {
         return setting(member)
@@ -296,10 +203,6 @@ final class NetworkTroubles {
 
     private Optional<String> setting(Member member) {
         return member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::network);
-    }
-
-    private static boolean isOlder(Member member) {
-        return member.facts().chains().traits() == null;
     }
 
     private boolean has(Member member) {

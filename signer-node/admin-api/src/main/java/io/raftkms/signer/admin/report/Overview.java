@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /**
  * What {@code status} shows, and what {@code top} and the web UI begin with: the verdict, and only what is wrong. It is a
- * pure function of a report, so a command can judge the report of an older member. The JSON form is final: fields may be
+ * pure function of a report. The JSON form is final: fields may be
  * added, but never changed or removed.
  *
  * @param verdict the name of the worst {@link Verdict} among the problems; {@code OK} without a problem

@@ -12,8 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ConnectionDiagnosis} in JSON, without the names of its two ends. The form is final: fields may be added, but
- * never changed or removed.
+ * A {@link ConnectionDiagnosis} in JSON, without the names of its two ends.
  *
  * @param raft true for a Raft port, false for a peer port
  * @param stage a {@link ConnectionStage} in lower case

@@ -72,7 +72,7 @@ public record ProblemReport(
                 problem.code().word(),
                 namesMember ? problem.subject().member() : null,
                 problem.advice().remedies().stream().map(Remedy::command).toList(),
-                problem.code() == ProblemKind.UNKNOWN ? OlderWarnings.shape(problem) : variant);
+                problem.code() == ProblemKind.UNKNOWN ? RelaySentences.shape(problem) : variant);
         String general = problem.code() instanceof MessageCode message
                 ? message.toDo()
                 : "read the member's log (journalctl -u raftkms), and run: " + Remedy.named("doctor");

@@ -168,7 +168,6 @@ final class Problems {
         }
     }
 
-    /** Members of older releases do not report all of these facts. */
     private void ofMember(ClusterReport.Member member) {
         MemberFacts facts = member.facts();
         Consumer<Problem> own = problem -> add(problem.ofMember(member.name()));
@@ -225,13 +224,9 @@ final class Problems {
     }
 
     private Stream<Problem> reportedBy(ClusterReport.Member member) {
-        List<ProblemReport> typed = member.facts().problems();
-        Stream<Problem> said = typed != null
-                ? typed.stream().map(ProblemReport::problem)
-                : OlderWarnings.of(
-                        member,
-                        cluster.evidence().stream().map(ChainEvidence::id).toList());
-        return said.map(one -> one.with(advice(one, member.name())).ofMember(member.name()));
+        return member.facts().problems().stream()
+                .map(ProblemReport::problem)
+                .map(one -> one.with(advice(one, member.name())).ofMember(member.name()));
     }
 
     /** A member's own advice has conditions that only the operator can check, so its steps are optional. */

@@ -14,8 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a member has seen of procedures that take several commands, where the ledger alone does not show them. The JSON
- * form is final: fields may be added, but never changed or removed.
+ * What a member has seen of procedures that take several commands, where the ledger alone does not show them.
  *
  * @param recovering the keys that signed in the lost cluster, and that the ledger does not have
  * @param growing the keys of the single member from which the cluster has grown, and that the ledger does not have
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record ProcedureFacts(
         List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes) {
-    /** For members of older releases, which report none of this. */
+    /** For facts that leave the procedures out. */
     public static final ProcedureFacts NONE = new ProcedureFacts(List.of(), List.of(), List.of(), List.of());
 
     /** @param publicKey lower-case hex */

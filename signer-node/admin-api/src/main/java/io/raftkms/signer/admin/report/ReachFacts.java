@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a member has seen of its connections to the other members. All times are ages, so that no two clocks are
- * compared. The JSON form is final: fields may be added, but never changed or removed.
+ * compared.
  *
  * @param peerOpenMs how long its own peer port has been open, at least
  * @param raftOpenMs the same for its Raft port; null while it waits for the hello
  * @param heardMs by name, the time since another member last answered or called it
  * @param troubles empty while all connections work
  * @param unreached the members that are not known to answer it on Raft's own channels; absent from the JSON if there is
- *     none. Older releases list only the members whose Raft port they have never seen working
+ *     none
  */
 @NullMarked
 public record ReachFacts(

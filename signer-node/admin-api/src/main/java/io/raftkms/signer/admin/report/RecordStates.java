@@ -12,7 +12,7 @@ public final class RecordStates {
 
     private static final long READING_MS = 10_000;
 
-    /** A leader of an older release hands its blocks over up to a minute late. */
+    /** Leaves room for a change of the leader, and for the blocks that a leader has not handed over yet. */
     private static final long UNEXPLAINED_MS = 90_000;
 
     private RecordStates() {}

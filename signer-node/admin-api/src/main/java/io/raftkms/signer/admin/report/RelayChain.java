@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * @param maxHeight the last height that is signed; null for no limit
  * @param active false while the chain is prepared or removed: the relay then dials none of its nodes
  * @param nextKey the key of a pending rotation in lower-case hex; null if there is none
- * @param rpcPorts where the relay may read the RPC of its nodes, also while the chain is prepared; empty from an older
- *     release
+ * @param rpcPorts where the relay may read the RPC of its nodes, also while the chain is prepared
  */
 public record RelayChain(
         String id,

@@ -4,7 +4,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.signing.reason.OlderReasons;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Optional;
@@ -13,8 +12,8 @@ import java.util.Optional;
  * @param publicKey lower-case hex
  * @param enrolled whether it is enrolled on the chain and not sealed
  * @param stopped why it signs nothing now; null if it signs
- * @param stoppedCode the code of that reason; null also from older releases
- * @param network the name of the chain's network; null from older releases
+ * @param stoppedCode the code of that reason
+ * @param network the name of the chain's network
  */
 public record RelayKey(
         String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode, String network) {
@@ -46,9 +45,7 @@ public record RelayKey(
     /** Why it signs nothing now; empty if it signs. */
     public Optional<Reason> reason() {
         return Optional.ofNullable(stopped)
-                .map(sentence -> stoppedCode == null
-                        ? OlderReasons.read(sentence)
-                        : new Reason(ReasonCode.ofWord(stoppedCode), sentence, Optional.empty()));
+                .map(sentence -> new Reason(ReasonCode.ofWord(stoppedCode), sentence, Optional.empty()));
     }
 
     /** @throws IllegalArgumentException if the text is no public key */

@@ -17,13 +17,11 @@ import java.util.stream.Collectors;
  * @param address the IP address from which it called
  * @param heardMs time since then
  * @param certificateUntil when its certificate expires, RFC 3339
- * @param instance its host name and HTTP port, as it states them; null if it or the member runs an older release
+ * @param instance its host name and HTTP port, as it states them; null if they are not valid
  * @param process see {@link FromRelay}
- * @param chains those for which it may ask. An older member passes on only the chains of its links
+ * @param chains those for which it may ask
  * @param title its name where it stands beside members: {@code relay:NAME}, and {@code relay:NAME@WHERE} in a report
  *     with several copies of it
- * @param tooOldFor the chains whose network or key type its release does not know
- * @param authorities null if it or the member runs an older release
  * @param unreachable see {@link FromRelay}
  */
 public record RelayReport(
@@ -38,7 +36,6 @@ public record RelayReport(
         Integer process,
         List<String> chains,
         String title,
-        List<String> tooOldFor,
         AuthorityFacts authorities,
         List<ProbedPort> unreachable) {
     /** What may tell the copies of a relay apart, the most readable first. */
@@ -52,12 +49,8 @@ public record RelayReport(
             .thenComparing(one -> one.nodes().toString());
 
     public RelayReport {
-        if (chains == null && links != null) {
-            chains = links.stream().map(LinkFacts::chainId).distinct().toList();
-        }
         title = Objects.requireNonNullElse(title, RelayIdentity.commonName(name));
         unreachable = Objects.requireNonNullElse(unreachable, List.of());
-        tooOldFor = Objects.requireNonNullElse(tooOldFor, List.of());
     }
 
     /** Whether it was heard in the last seconds; in the JSON too. */
@@ -103,7 +96,6 @@ public record RelayReport(
                 process,
                 chains,
                 title,
-                tooOldFor,
                 authorities,
                 unreachable);
     }
@@ -162,17 +154,13 @@ public record RelayReport(
 
     /**
      * A silent relay is replaced by one that has taken its place on its host. That one can have more nodes: the silent
-     * relay may have got them after its last report. An older member passes on the report of the same copy without its
-     * instance.
+     * relay may have got them after its last report.
      */
     private boolean isReplacedBy(RelayReport other) {
-        if (!other.name.equals(name) || !other.address.equals(address)) {
-            return false;
-        }
-        if (reachable() == other.reachable()) {
-            return instance == null && other.instance != null && other.nodes().equals(nodes());
-        }
-        return other.reachable()
+        return other.name.equals(name)
+                && other.address.equals(address)
+                && !reachable()
+                && other.reachable()
                 && (other.nodes().containsAll(nodes())
                         || instance == null
                         || other.instance == null

@@ -3,10 +3,7 @@ package io.raftkms.signer.admin.report;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/**
- * What a relay and a member tell each other once a second, and what members pass on about relays. The JSON forms are
- * final: fields may be added, but never changed or removed.
- */
+/** What a relay and a member tell each other once a second, and what members pass on about relays. */
 public final class RelayReports {
     /** A relay that no member has heard for this long does not run, or is cut off. */
     static final Duration SILENT = Duration.ofSeconds(5);

@@ -41,7 +41,7 @@ final class RelayWarnings {
                         seen.stream()
                                 .filter(one -> !one.connected())
                                 .map(one -> ofConnection(report, title, one, examine)),
-                        OlderWarnings.of(relay, title, seen).map(said -> said.with(examine)))
+                        RelaySentences.of(relay, title, seen).map(said -> said.with(examine)))
                 .map(problem -> problem.ofRelay(relay.name()))
                 .toList();
     }
@@ -58,7 +58,7 @@ final class RelayWarnings {
         Connections connections = report.assessment().connections();
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
-        // An older release refuses every admitted relay during its start, and a new member does until it has the log.
+        // A new member refuses every admitted relay until it has the log.
         Optional<String> starting = there.stream()
                 .filter(name -> connections.isYoung(name)
                         || !connections.hasStartedRaft(name).orElse(true))

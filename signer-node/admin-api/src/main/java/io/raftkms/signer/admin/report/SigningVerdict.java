@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * Whether every chain signs, as the JSON field {@code verdict} has it. Alarms rely on this meaning; {@link ChainSummary}
- * is what people see. The JSON form is final: fields may be added, but never changed or removed.
+ * is what people see.
  *
  * @param signing whether every chain signs that is expected to; not one whose signatures RPC shows to be lost
  * @param headline a few words, for a small screen: {@code SIGNING: CHAIN at POSITION} or {@code NOT SIGNING: CAUSE}

@@ -128,12 +128,9 @@ public final class SpareShares {
         }
     }
 
-    /** An older release reports no inventory, so nothing is known while such a member stays. */
     private static void requireWholeKeys(
             ClusterReport report, ClusterReport.Member leaving, RemoveMemberRequest request) {
-        if (leaving.facts() == null
-                || report.answering().stream()
-                        .anyMatch(member -> !member.witness() && member.facts().stored() == null)) {
+        if (leaving.facts() == null) {
             return;
         }
         for (StoredKeyHolders key : StoredKeyHolders.all(report)) {

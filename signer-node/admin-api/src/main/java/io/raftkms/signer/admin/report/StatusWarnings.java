@@ -107,7 +107,7 @@ final class StatusWarnings {
         String cannot = "member " + member + " cannot sign for chain " + chain.id() + ": ";
         if (chain.isDefined() && !chain.holders().contains(member)) {
             return ProblemKind.MEMBER_LACKS_KEY.seen(
-                    cannot + "it lacks the enrolled key", new DefinedTroubles(report, chain).supply(List.of(member)));
+                    cannot + "it lacks the enrolled key", new DefinedTroubles(report, chain).push());
         }
         Optional<KeyReport> absent = needed(chain)
                 .filter(key -> !chain.isDefined() && !row(key).holders().contains(member))

@@ -1,7 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 /**
- * One key of a member's inventory. The JSON form is stable: fields may be added, but never changed or removed.
+ * One key of a member's inventory.
  *
  * @param address upper-case hex
  * @param held {@code whole}, {@code share}, {@code device}, {@code nothing} if its file is lost or has no share yet, or

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One key in the inventories of the voters that answer. Witnesses, and members of older releases, are in no list.
+ * One key in the inventories of the voters that answer. Witnesses are in no list.
  *
  * @param used whether a chain names the key on any member
  * @param shared whether a member has a share of it
@@ -25,7 +25,7 @@ public record StoredKeyHolders(
         Map<String, Map<String, StoredKeyFacts>> byAddress = new TreeMap<>();
         List<String> reporting = new ArrayList<>();
         for (ClusterReport.Member member : report.voters()) {
-            if (!member.witness() && member.facts() != null && member.facts().stored() != null) {
+            if (!member.witness() && member.facts() != null) {
                 reporting.add(member.name());
                 member.facts()
                         .stored()

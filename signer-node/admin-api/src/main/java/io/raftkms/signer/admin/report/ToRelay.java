@@ -14,9 +14,8 @@ import java.util.List;
  * @param membership index of the log entry that {@code voters} comes from; -1 for the tables in raftkms.toml
  * @param voters peer ports of those that can sign, as {@code host:port}: no witnesses
  * @param keys those that the member has on the relay's chains, and may show to a validator node
- * @param chains the defined chains that the relay has to follow; null from an older release, and from a member that is
- *     starting
- * @param asksRpc whether the relay is to fetch the member's questions for its nodes; false from an older release
+ * @param chains the defined chains that the relay has to follow; null from a member that is starting
+ * @param asksRpc whether the relay is to fetch the member's questions for its nodes
  */
 public record ToRelay(
         String member,

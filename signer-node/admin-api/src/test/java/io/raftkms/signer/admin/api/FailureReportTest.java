@@ -21,11 +21,6 @@ class FailureReportTest {
     }
 
     @Test
-    void olderMemberSendsOnlyTheSentence() {
-        assertThat(read(JSON.replace("\"remedies\"", "\"ignored\""))).isEqualTo(Advice.of(ADVICE.sentence()));
-    }
-
-    @Test
     void noStepIsKeptIfANewerMemberSendsAnUnknownOne() {
         assertThat(read(JSON.replace("stop_other_signer", "not_invented_yet"))).isEqualTo(Advice.of(ADVICE.sentence()));
     }

@@ -93,8 +93,8 @@ class HaltAdviceTest {
     @Test
     void enrollmentAfterARefusalLeadsToTheStatementBeforeTheRestart() {
         cluster.observed = List.of();
-        cluster.links.add(
-                new LinkFacts(ReportSketch.CHAIN, LOCAL, "admitted", 60, 1, VOTE, null, null, null, null, 20_000L));
+        cluster.links.add(new LinkFacts(
+                ReportSketch.CHAIN, LOCAL, "admitted", 60, 1, VOTE, null, null, null, LinkReasons.NONE, 20_000L));
         cluster.keys.set(
                 0,
                 new KeyReportBuilder(ReportSketch.CHAIN, "ed25519", ReportSketch.KEY, ReportSketch.ADDRESS)

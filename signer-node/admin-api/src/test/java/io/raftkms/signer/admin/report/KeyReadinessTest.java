@@ -17,17 +17,12 @@ class KeyReadinessTest {
     private static final List<MemberFacts.Key> HELD = List.of(new MemberFacts.Key("chain-1", KEY, true));
 
     @Test
-    void olderMemberNeedsAnUpgradeOnlyForANetworkThatItDoesNotKnow() {
-        Failure unknown = holders(chain().network(Network.named("greenfield")), List.of())
-                .unusable()
-                .orElseThrow();
-        Failure known = holders(chain().network(Network.named("celestia")), List.of())
+    void memberWithoutTheKeyNeedsAPush() {
+        Failure lacking = holders(chain().network(Network.named("greenfield")), List.of())
                 .unusable()
                 .orElseThrow();
 
-        assertThat(unknown.detail()).contains("network = \"greenfield\"");
-        assertThat(unknown.advice().remedies()).isEmpty();
-        assertThat(known.advice().remedies())
+        assertThat(lacking.advice().remedies())
                 .containsExactly(Remedy.run("chain push").with("chain-1"));
     }
 
@@ -48,13 +43,13 @@ class KeyReadinessTest {
     }
 
     private static RelayReport relay(String name, long heardMs) {
-        return new RelayReportBuilder(name, "10.0.0.2", "0.1.0")
+        return new RelayReportBuilder(name, "10.0.0.2", "0.4.0")
                 .heardMs(heardMs)
                 .build();
     }
 
     private static Holders holders(ChainDraft draft, List<MemberFacts.Key> keys, RelayReport... relays) {
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .keys(keys)
                 .follows("a")
                 .relays(List.of(relays))

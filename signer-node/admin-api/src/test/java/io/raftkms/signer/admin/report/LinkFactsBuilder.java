@@ -1,6 +1,8 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
 
 /** Builds a {@link LinkFacts}. What a test leaves out is empty or absent. */
 public final class LinkFactsBuilder {
@@ -13,7 +15,7 @@ public final class LinkFactsBuilder {
     private String lastError;
     private Double roundTripMs;
     private MemberFacts.Answers answers;
-    private LinkReasons reasons;
+    private LinkReasons reasons = LinkReasons.NONE;
 
     public LinkFactsBuilder(String chainId, String validator, String state) {
         this.chainId = chainId;
@@ -54,6 +56,22 @@ public final class LinkFactsBuilder {
     public LinkFactsBuilder reasons(LinkReasons reasons) {
         this.reasons = reasons;
         return this;
+    }
+
+    /** Gives the failure in {@link #answers} this code. Call it after {@link #lastAsked}. */
+    public LinkFactsBuilder because(ReasonCode code) {
+        UnsignedRequests last = new UnsignedRequests(
+                code.word(),
+                answers.reason(),
+                "vote",
+                answers.refused(),
+                answers.failures(),
+                answers.failedMs(),
+                lastAsked,
+                null,
+                false,
+                null);
+        return reasons(new LinkReasons(null, last, null, null));
     }
 
     public LinkFacts build() {

@@ -2,9 +2,12 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Problem;
 import java.util.List;
+import java.util.Map;
 
 /** Builds a {@link MemberFacts}. What a test leaves out is empty or absent. */
 public final class MemberFactsBuilder {
+    private static final long UPTIME_MS = 3_600_000;
+
     private final String version;
     private List<LinkFacts> links = List.of();
     private List<MemberFacts.Key> keys = List.of();
@@ -13,15 +16,15 @@ public final class MemberFactsBuilder {
     private MemberFacts.Certificate certificate;
     private List<String> commits;
     private Long timeMs;
-    private List<String> warnings;
-    private ReachFacts reach;
-    private List<ProblemReport> problems;
+    private List<String> warnings = List.of();
+    private ReachFacts reach = new ReachFacts(UPTIME_MS, UPTIME_MS, Map.of(), List.of(), List.of());
+    private List<ProblemReport> problems = List.of();
     private String follows;
     private List<RelayReport> relays = List.of();
     private String httpListen;
     private String configuration;
     private ChainFacts chains;
-    private List<StoredKeyFacts> stored;
+    private List<StoredKeyFacts> stored = List.of();
 
     public MemberFactsBuilder(String version) {
         this.version = version;

@@ -40,7 +40,6 @@ class NetworkStatusTest {
     private boolean defined;
     private String keyState = "enrolled";
     private final Map<String, String> settings = new HashMap<>();
-    private final Set<String> older = new HashSet<>();
     private final Set<String> withoutChain = new HashSet<>();
     private List<ChainFacts.Recovered> recovered = List.of();
     private boolean enrolled = true;
@@ -98,17 +97,6 @@ class NetworkStatusTest {
     }
 
     @Test
-    void olderMembersMayHaveRawBytes() {
-        chain = "celestia";
-        settings.put("a", "celestia");
-        older.add("b");
-        assertSigns();
-
-        older.add("a");
-        assertSigns();
-    }
-
-    @Test
     void requestsOnAParkedLinkCountWhileVotesAreSigned() {
         defined = true;
         links.put("b", link("parked", 600_000L, null, "greenfield"));
@@ -157,38 +145,6 @@ class NetworkStatusTest {
     }
 
     @Test
-    void olderMemberIsTheStateOnlyWhileItServesTheNode() {
-        settings.put("a", "greenfield");
-        older.add("b");
-        assertThat(line().signs()).isTrue();
-        assertThat(report().verdict().warnings()).singleElement().asString().contains("upgrade member b");
-
-        links.put("a", link("parked", null, null, null));
-        links.put("b", link("admitted", 500L, null, null));
-        assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
-        assertThat(line().next()).startsWith("upgrade member b");
-    }
-
-    @Test
-    void olderMemberThatRejectsTheDefinitionNeedsAnUpgradeAndNoPush() {
-        defined = true;
-        settings.put("a", "berachain");
-        withoutChain.add("b");
-        older.add("b");
-        assertThat(line().signs()).isTrue();
-        assertThat(report().verdict().warnings())
-                .anyMatch(warning -> warning.startsWith("member b cannot sign for chain chain-1"))
-                .allMatch(warning -> warning.contains("upgrade member b") && !warning.contains("chain push"));
-
-        enrolled = false;
-        assertThat(line().chainState()).isEqualTo(ChainState.PREPARED);
-        assertThat(line().next()).startsWith("upgrade member b");
-
-        settings.put("a", "celestia");
-        assertThat(line().next()).startsWith("raftkms chain push");
-    }
-
-    @Test
     void refusedRawBytesAdviseCelestiaOnlyIfNothingShowsTheNetwork() {
         defined = true;
         UnsignedRequests refused = new UnsignedRequests(
@@ -231,37 +187,12 @@ class NetworkStatusTest {
                 Optional.empty(),
                 LastAnswers.NONE,
                 Optional.of(Instant.EPOCH));
-        FromRelay said = OlderRelays.report("0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of());
+        FromRelay said = FromRelay.current(
+                "0.4.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of(), null, null);
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)
                 .containsExactly(20_000L);
-    }
-
-    @Test
-    void olderRelayIsTheStateUnlessAnotherLinkServesTheNode() {
-        set("berachain");
-        relays = List.of(new RelayReport(
-                "node",
-                "10.0.0.5",
-                "0.1.0",
-                0,
-                "",
-                List.of(),
-                List.of(),
-                null,
-                null,
-                null,
-                null,
-                List.of(chain),
-                null,
-                null));
-        assertThat(line().signs()).isTrue();
-        assertThat(report().verdict().warnings()).singleElement().asString().contains("upgrade relay node");
-
-        links.put("a", link("dialing", null, null, null));
-        assertThat(line().cause()).contains("relay node", "network = \"berachain\"");
-        assertThat(line().next()).startsWith("upgrade relay node");
     }
 
     @Test
@@ -299,16 +230,6 @@ class NetworkStatusTest {
                 reason.word(), "no", "proposal", true, 1, 5_000, "8/0/proposal", null, false, null);
         links.put("a", linkWith("admitted", 500L, new LinkReasons(null, null, last, null, null), null));
         return report().verdict().warnings();
-    }
-
-    @Test
-    void lostVotesOfAnOlderMemberAdviseItsUpgrade() {
-        older.add("b");
-        links.put("a", link("parked", null, null, null));
-        links.put("b", link("admitted", 500L, null, null));
-        observe(1L, 0, true, 0);
-
-        assertThat(line().next()).contains("upgrade member b");
     }
 
     @Test
@@ -428,7 +349,20 @@ class NetworkStatusTest {
                 Stream.of("a", "b").map(this::member).toList();
         List<KeyReport> keys = enrolled ? List.of(key) : List.of();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                members,
+                keys,
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     private ClusterReport.Member member(String name) {
@@ -443,12 +377,12 @@ class NetworkStatusTest {
                         ? List.of(new DefinedChain(
                                 chain, false, null, null, address().hex(), null, null, null, null))
                         : List.of(),
-                older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
+                List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
                 recovered,
                 null,
                 null);
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .links(has ? List.of(links.getOrDefault(name, usual)) : List.of())
                 .keys(has ? List.of(new MemberFacts.Key(chain, publicKey, true)) : List.of())
                 .follows("a")

@@ -76,6 +76,19 @@ class OldChainNodesTest {
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false);
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), List.of(key), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                1,
+                1,
+                1,
+                List.of(a),
+                List.of(key),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 }

@@ -12,15 +12,14 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class OverviewTest {
     private static final String CHAIN = "chain-1";
@@ -44,7 +43,11 @@ class OverviewTest {
                 new Event("a follower lacks a key", DEGRADED, cluster -> cluster.lackKey("b", CHAIN)),
                 new Event("the asked member is cut off", DEGRADED, SampleCluster::cutOff),
                 new Event("an unknown warning", DEGRADED, cluster -> cluster.warn("something new")),
-                new Event("an unknown line on commits", DEGRADED, cluster -> cluster.findInCommits("something new")),
+                new Event(
+                        "an unknown line on commits",
+                        DEGRADED,
+                        cluster -> cluster.findInCommits(
+                                ProblemKind.UNKNOWN.seen("something new", "follow this message"))),
                 new Event("an operator pauses", DEGRADED, cluster -> cluster.pause(CHAIN)),
                 new Event(
                         "a pause, seen while cut off",
@@ -53,7 +56,8 @@ class OverviewTest {
                 new Event(
                         "max_height is reached",
                         DEGRADED,
-                        cluster -> cluster.refuse(CHAIN, "height 8 is above max_height 7")),
+                        cluster ->
+                                cluster.refuse(CHAIN, ReasonCode.ABOVE_MAX_HEIGHT, "height 8 is above max_height 7")),
                 new Event("a second signer pauses", DOWN, cluster -> cluster.pauseForSecondSigner(CHAIN)),
                 new Event("a node stops", DOWN, cluster -> cluster.stopNode(CHAIN)),
                 new Event(
@@ -63,7 +67,10 @@ class OverviewTest {
                 new Event(
                         "votes are refused",
                         DOWN,
-                        cluster -> cluster.refuse(CHAIN, "height regression: asked 6/0/prevote, last height 7")),
+                        cluster -> cluster.refuse(
+                                CHAIN,
+                                ReasonCode.HEIGHT_REGRESSION,
+                                "height regression: asked 6/0/prevote, last height 7")),
                 new Event("the leader lacks a key", DOWN, cluster -> cluster.lackKey("a", CHAIN)),
                 new Event("a key is not enrolled", DOWN, cluster -> cluster.forgetEnrolment(CHAIN)),
                 new Event("the majority is lost", DOWN, SampleCluster::loseLeader));
@@ -185,18 +192,17 @@ class OverviewTest {
                 .group();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void diskAndCertificateAreListedOnceWithTheirOwnAdvice(boolean older) {
+    @Test
+    void diskAndCertificateAreListedOnceWithTheirOwnAdvice() {
         Problem expires = MessageCode.CERTIFICATE_ENDS_SOON.seen("soon");
         Problem slow = MessageCode.DISK_SLOW.seen("slow");
         MemberFactsBuilder facts = new MemberFactsBuilder("1")
                 .certificate(new MemberFacts.Certificate("1", null, null, expires.cause(), null))
                 .disk(new MemberFacts.Disk(1, MemberFacts.Disk.FLOOR, slow.cause()));
-        MemberFacts said = (older ? facts : facts.problems(List.of(expires, slow))).build();
+        MemberFacts said = facts.problems(List.of(expires, slow)).build();
         ClusterReport.Member member = new ClusterReport.Member("a", "0a", "a:1", "leader", true, 0L, 0L, said, false);
         ClusterReport report = new ClusterReport(
-                true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), List.of(), null, null, null);
+                true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), List.of(), null, SampleHealth.HEALTHY, null);
 
         List<ProblemReport> problems = report.overview().problems();
 
@@ -208,17 +214,13 @@ class OverviewTest {
     }
 
     @Test
-    void faultOfADefinedChainIsReadFromItsSentenceOnlyForAnOlderMember() {
+    void faultOfADefinedChainKeepsItsCodeAndNamesTheMember() {
         List<ProblemReport> typed = List.of(ProblemReport.of(ProblemKind.CHAIN_NOT_LOADED.seen("broken", "fix it")));
 
-        assertThat(Stream.of(typed, null)
-                        .map(problems -> new DefinedChain(
-                                CHAIN, false, "broken: fix it", null, "AA", null, null, null, problems))
-                        .flatMap(chain -> chain.problemsOn("b").stream()))
+        assertThat(new DefinedChain(CHAIN, false, "broken: fix it", null, "AA", null, null, null, typed)
+                        .problemsOn("b"))
                 .extracting(Problem::code, Problem::cause)
-                .containsExactly(
-                        tuple(ProblemKind.CHAIN_NOT_LOADED, "chain chain-1 on member b: broken"),
-                        tuple(ProblemKind.UNKNOWN, "chain chain-1 on member b: broken: fix it"));
+                .containsExactly(tuple(ProblemKind.CHAIN_NOT_LOADED, "chain chain-1 on member b: broken"));
     }
 
     @Test
@@ -230,15 +232,19 @@ class OverviewTest {
     }
 
     @Test
-    void stoppedNodeHidesWhatAnOlderLeaderSaysAboutRpcButNotItsAlarm() {
-        SampleCluster cluster =
-                new SampleCluster(1).findInCommits("WARNING: chain chain-1: cannot check commits: refused");
+    void stoppedNodeHidesWhatTheLeaderSaysAboutRpcButNotItsAlarm() {
+        SampleCluster cluster = new SampleCluster(1)
+                .findInCommits(ProblemKind.RPC_FAILING
+                        .seen("chain chain-1: cannot check commits: refused", "check RPC")
+                        .ofChain(CHAIN));
         assertThat(cluster.report().overview().problems())
                 .extracting(ProblemReport::code)
                 .containsExactly("rpc_failing");
         assertThat(cluster.stopNode(CHAIN).report().assessment().commitLines()).isEmpty();
 
-        cluster.findInCommits("ALARM: RK-2515 chain chain-1: a foreign signature");
+        cluster.findInCommits(MessageCode.COPIED_KEY
+                .seen("chain chain-1: a foreign signature")
+                .ofChain(CHAIN));
         assertThat(cluster.report().overview().problems())
                 .extracting(ProblemReport::code)
                 .containsExactly("node_absent", "RK-2515");

@@ -55,8 +55,7 @@ public final class RelayReportBuilder {
                 warnings,
                 null,
                 null,
-                null,
-                null,
+                links.stream().map(LinkFacts::chainId).distinct().toList(),
                 null,
                 null,
                 unreachable);

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
-import io.raftkms.signer.signing.reason.ReasonCode;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,16 +43,6 @@ class RelayReportsTest {
     }
 
     @Test
-    void reportThatAnOlderMemberPassesOnIsNoSecondCopy() {
-        assertThat(RelayReport.distinct(List.of(relay("10.0.0.5", null, 0), relay("10.0.0.5", "val-1:26679", 300))))
-                .extracting(RelayReport::instance)
-                .containsExactly("val-1:26679");
-        assertThat(RelayReport.distinct(List.of(relay("10.0.0.5", null, 0), relay("10.0.0.5", "val-1:26679", SILENT))))
-                .extracting(RelayReport::reachable)
-                .containsExactly(true);
-    }
-
-    @Test
     void relayThatRestartsOnAnotherPortReplacesItself() {
         assertThat(titles(relay("10.0.0.5", "val-1:40001", SILENT), relay("10.0.0.5", "val-1:40002", 0)))
                 .containsExactly("relay:node");
@@ -79,23 +67,6 @@ class RelayReportsTest {
         RelayReport linked = relay("10.0.0.5", "val-1:26679", 40, 7);
 
         assertThat(titles(linked, linked.with(List.of()))).containsExactly("relay:node");
-    }
-
-    @Test
-    void reasonsOfAnOlderRelayAreReadFromItsSentences() {
-        String report = """
-                {"version": "1", "warnings": [], "links": [{"chain_id": "zone-1", "validator": "unix:///n",
-                  "state": "dialing", "last_error": "connection refused", "answers": {"failures": 1, "failed_ms": 9,
-                  "refused": true, "reason": "this link signs on chain zone-1, not on \\"zone-2\\""}}]}""";
-
-        LinkReasons reasons = FromRelay.read(report.getBytes(StandardCharsets.UTF_8), List.of("zone-1"))
-                .links()
-                .get(0)
-                .reasons();
-
-        assertThat(reasons.error()).contains(ReasonCode.NODE_NOT_LISTENING);
-        assertThat(reasons.last().reasonCode()).isEqualTo(ReasonCode.WRONG_CHAIN);
-        assertThat(reasons.last().otherChain()).isEqualTo("zone-2");
     }
 
     @Test
@@ -136,8 +107,7 @@ class RelayReportsTest {
                 List.of(),
                 instance,
                 process,
-                null,
-                null,
+                List.of("zone-1"),
                 null,
                 null,
                 null);

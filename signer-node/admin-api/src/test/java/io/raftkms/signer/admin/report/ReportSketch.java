@@ -109,7 +109,7 @@ final class ReportSketch {
                 members.stream().map(this::member).toList(),
                 keys,
                 List.of(),
-                null,
+                SampleHealth.HEALTHY,
                 null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }
@@ -148,7 +148,7 @@ final class ReportSketch {
                 procedures.get(name),
                 leads ? missed : null);
         MemberFacts facts = new MemberFacts(
-                "0.1.0",
+                "0.4.0",
                 leads ? links : List.of(),
                 (defined || inFile) && !withoutKey.contains(name) ? held : List.of(),
                 null,
@@ -156,22 +156,22 @@ final class ReportSketch {
                 null,
                 null,
                 null,
-                null,
+                List.of(),
                 "a",
                 relays.entrySet().stream()
-                        .map(one -> new RelayReportBuilder(one.getKey(), "10.0.1.1", "0.1.0")
+                        .map(one -> new RelayReportBuilder(one.getKey(), "10.0.1.1", "0.4.0")
                                 .heardMs(10)
                                 .links(List.of(one.getValue()))
                                 .build())
                         .toList(),
                 "/" + name + "/raftkms.toml",
                 chains,
-                null,
+                List.of(),
                 null,
                 arrivals.get(name),
                 null,
                 null,
-                leads ? problems : null);
+                leads ? problems : List.of());
         boolean answers = !silent.contains(name);
         return new ClusterReport.Member(
                 name,

@@ -1,8 +1,10 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ public final class SampleCluster {
     private final Set<String> lost = new HashSet<>();
     private final Set<List<String>> lacking = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
-    private final List<String> commits = new ArrayList<>();
+    private final List<Problem> commits = new ArrayList<>();
     private final Map<String, ReachFacts> reach = new HashMap<>();
     private final List<RelayReport> relays = new ArrayList<>();
     private final List<ChainObservation> observed = new ArrayList<>();
@@ -69,7 +71,7 @@ public final class SampleCluster {
         return this;
     }
 
-    /** What a member has seen of its connections. Without this, it reports nothing, as an older release. */
+    /** What a member has seen of its connections. Without this, it reports nothing. */
     public SampleCluster reach(String member, ReachFacts facts) {
         reach.put(member, facts);
         return this;
@@ -90,8 +92,8 @@ public final class SampleCluster {
         return this;
     }
 
-    public SampleCluster findInCommits(String line) {
-        commits.add(line);
+    public SampleCluster findInCommits(Problem found) {
+        commits.add(found);
         return this;
     }
 
@@ -138,9 +140,10 @@ public final class SampleCluster {
         return link(chain, "dialing", null);
     }
 
-    /** @param sentence the reason, as a member without reason codes reports it */
-    public SampleCluster refuse(String chain, String sentence) {
-        return link(chain, "admitted", new MemberFacts.Answers(9_000L, 0, 4, 100L, true, sentence));
+    public SampleCluster refuse(String chain, ReasonCode code, String sentence) {
+        MemberFacts.Answers refused = new MemberFacts.Answers(9_000L, 0, 4, 100L, true, sentence);
+        links.put(chain, linkOf(chain, "admitted", refused).because(code).build());
+        return this;
     }
 
     private SampleCluster key(String chain, String state, Long pausedFrom, Boolean secondSigner) {
@@ -169,16 +172,17 @@ public final class SampleCluster {
     }
 
     private SampleCluster link(String chain, String state, MemberFacts.Answers answers) {
-        links.put(
-                chain,
-                new LinkFactsBuilder(chain, "tcp://10.0.0.5:26658", state)
-                        .sinceSeconds(5)
-                        .requests(9)
-                        .lastAsked("7/0/precommit")
-                        .roundTripMs(0.4)
-                        .answers(answers)
-                        .build());
+        links.put(chain, linkOf(chain, state, answers).build());
         return this;
+    }
+
+    private static LinkFactsBuilder linkOf(String chain, String state, MemberFacts.Answers answers) {
+        return new LinkFactsBuilder(chain, "tcp://10.0.0.5:26658", state)
+                .sinceSeconds(5)
+                .requests(9)
+                .lastAsked("7/0/precommit")
+                .roundTripMs(0.4)
+                .answers(answers);
     }
 
     public ClusterReport report() {
@@ -218,7 +222,7 @@ public final class SampleCluster {
 
     private MemberFacts facts(String name) {
         boolean self = name.equals("a");
-        return new MemberFactsBuilder("0.1.0")
+        return new MemberFactsBuilder("0.4.0")
                 .links(
                         name.equals(cutOff ? "b" : "a")
                                 ? chains.stream().map(links::get).toList()
@@ -232,13 +236,30 @@ public final class SampleCluster {
                         .appliedIndex(57)
                         .entryVersion(5)
                         .build())
-                .commits(self ? commits : List.of())
+                .commits(self ? commits.stream().map(Problem::line).toList() : List.of())
+                .problems(
+                        self
+                                ? Stream.concat(
+                                                commits.stream(),
+                                                warnings.stream()
+                                                        .map(sentence -> ProblemKind.UNKNOWN
+                                                                .seen(sentence, "follow this message")
+                                                                .ofChain(chainIn(sentence))))
+                                        .toList()
+                                : List.of())
                 .warnings(self ? warnings : List.of())
                 .follows(leader == null || (cutOff && self) ? "" : leader)
                 .configuration("/var/lib/raftkms/raftkms.toml")
                 .reach(reach.get(name))
                 .relays(relays)
-                .chains(new ChainFacts(false, observed, List.of(), List.of(), null, null, null, null, null))
+                .chains(new ChainFacts(false, observed, List.of(), List.of(), null, List.of(), null, null, null))
                 .build();
+    }
+
+    private String chainIn(String sentence) {
+        return Stream.of(sentence.split("[ :]", -1))
+                .filter(chains::contains)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -26,7 +26,7 @@ public final class SampleShares {
     /**
      * @param members such as {@code a b:old,fra c:down}. A member without traits has a share that fits. The traits are those
      *     in {@link #NOT_FITTING}, {@code deaf} (hears no leader), {@code unfinished}, {@code former} (the share of the
-     *     removed member x still fits), {@code refreshed}, {@code released} (an older program), the site {@code fra}, and
+     *     removed member x still fits), {@code refreshed}, the site {@code fra}, and
      *     {@code sealed} for the key. With {@code !c}, the member cannot call c over Raft. A member that is {@code down} got a
      *     share unless it is {@code empty} too, and so did c if it is no member any more
      */
@@ -56,7 +56,20 @@ public final class SampleShares {
                 .map(name -> member(name, traits.get(name), threshold, fitting, recipients))
                 .toList();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                all,
+                List.of(key),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     private static ClusterReport.Member member(
@@ -72,11 +85,11 @@ public final class SampleShares {
                 is.contains("former") ? List.of("x") : List.of(),
                 false,
                 null,
-                is.contains("released") ? null : recipients);
+                recipients);
         MemberPlace place = new MemberPlace(
                 false,
                 57,
-                is.contains("released") ? 3 : 4,
+                4,
                 List.of(),
                 false,
                 null,

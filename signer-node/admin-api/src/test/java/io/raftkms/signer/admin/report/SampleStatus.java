@@ -22,7 +22,7 @@ public final class SampleStatus {
                 .roundTripMs(0.4)
                 .answers(signed)
                 .build();
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .links(List.of(one))
                 .keys(List.of(new MemberFacts.Key("chain-1", publicKey, true)))
                 .build();
@@ -43,14 +43,14 @@ public final class SampleStatus {
                                 "c", "000000000000000c", "10.0.0.13:26670", "unknown", false, null, null, null, false)),
                 List.of(key("chain-1", publicKey, "enrolled")),
                 List.of(),
-                null,
+                SampleHealth.HEALTHY,
                 null);
     }
 
     /** A cluster whose member a leads, with these chains; those in {@code paused} are paused, and the others sign. */
     public static ClusterReport withChains(List<String> chains, List<String> paused) {
         MemberFacts.Answers signed = new MemberFacts.Answers(2_000L, 0, 0, null, false, null);
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .links(chains.stream()
                         .map(chain -> new LinkFactsBuilder(chain, "tcp://10.0.0.5:26658", "admitted")
                                 .sinceSeconds(5)
@@ -70,7 +70,20 @@ public final class SampleStatus {
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "10.0.0.11:26670", "leader", true, 7L, null, facts, false);
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), keys, List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                List.of(a),
+                keys,
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     /** The same cluster, as another member than the leader shows it. */
@@ -89,7 +102,7 @@ public final class SampleStatus {
                 ready.members(),
                 ready.keys(),
                 ready.unusedKeys(),
-                null,
+                SampleHealth.HEALTHY,
                 null);
     }
 
@@ -109,7 +122,7 @@ public final class SampleStatus {
                 ready.members(),
                 ready.keys(),
                 ready.unusedKeys(),
-                null,
+                SampleHealth.of(false, cause, next),
                 null);
     }
 

@@ -6,13 +6,21 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SigningVerdictTest {
+    private static final Map<String, ReasonCode> CODES = Map.of(
+            "height is too far above the last one", ReasonCode.BEYOND_JUMP_LIMIT,
+            "height regression", ReasonCode.HEIGHT_REGRESSION,
+            "conflicting data", ReasonCode.CONFLICT,
+            "the key gave no signature", ReasonCode.KEY_FAILED);
+
     private static final String NODE = "tcp://127.0.0.1:26658";
     private static final LedgerReport.Mark FLOOR = new LedgerReport.Mark(9, Integer.MAX_VALUE, "none");
     private static final LedgerReport.Mark SIGNED = new LedgerReport.Mark(123, 0, "precommit");
@@ -57,15 +65,12 @@ class SigningVerdictTest {
     }
 
     @Test
-    void adviceInTheSentenceOfAnOlderMemberIsNotRepeated() {
+    void refusedJumpInHeightAdvisesNoRaise() {
         LinkFacts refusing = link(
                 "chain-1",
                 "admitted",
                 "5000000/0/prevote",
-                refused(
-                        4,
-                        "height is too far above the last one: asked 5000000/0/prevote, last height 0; if the chain"
-                                + " really is there, run: raftkms state raise"));
+                refused(4, "height is too far above the last one: asked 5000000/0/prevote, last height 0"));
         ClusterReport report = ready(List.of(refusing), List.of(key("chain-1", FLOOR)));
 
         assertThat(report.sentence())
@@ -273,12 +278,14 @@ class SigningVerdictTest {
 
     @Test
     void keepsOfARelaysReportOnlyPlainTextAboutItsOwnChains() {
-        FromRelay said = OlderRelays.report(
+        FromRelay said = FromRelay.current(
                 "1\u001b[2J",
                 List.of(
                         link("chain-1", "admitted", null, new MemberFacts.Answers(null, 0, 9, null, false, null)),
                         link("chain-2", "admitted", null, refused(9, "no"))),
-                List.of("first\nREADY"));
+                List.of("first\nREADY"),
+                null,
+                null);
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
 
@@ -393,7 +400,20 @@ class SigningVerdictTest {
                         one != null ? "a" : "b", "0a", "a:26670", "leader", one != null, null, null, one, false))
                 .toList();
         return new ClusterReport(
-                ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of(), null, null);
+                ready,
+                cause,
+                next,
+                "cluster-1",
+                "a",
+                "a",
+                1,
+                1,
+                1,
+                members,
+                keys,
+                List.of(),
+                SampleHealth.of(true, cause, next),
+                null);
     }
 
     private static ClusterReport report(
@@ -404,7 +424,20 @@ class SigningVerdictTest {
             List<ClusterReport.Member> members,
             List<KeyReport> keys) {
         return new ClusterReport(
-                ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of(), null, null);
+                ready,
+                cause,
+                next,
+                "cluster-1",
+                "a",
+                leader,
+                1,
+                1,
+                1,
+                members,
+                keys,
+                List.of(),
+                SampleHealth.of(ready || leader != null, cause, next),
+                null);
     }
 
     /**
@@ -428,12 +461,15 @@ class SigningVerdictTest {
     }
 
     private static LinkFacts link(String chainId, String state, String asked, MemberFacts.Answers answers) {
-        return new LinkFactsBuilder(chainId, NODE, state)
+        LinkFactsBuilder link = new LinkFactsBuilder(chainId, NODE, state)
                 .sinceSeconds(1)
                 .requests(1)
                 .lastAsked(asked)
-                .answers(answers)
-                .build();
+                .answers(answers);
+        if (answers.failedMs() != null) {
+            link.because(CODES.getOrDefault(answers.reason().replaceFirst(":.*", ""), ReasonCode.UNKNOWN));
+        }
+        return link.build();
     }
 
     private static MemberFacts.Answers signed(long agoMs) {

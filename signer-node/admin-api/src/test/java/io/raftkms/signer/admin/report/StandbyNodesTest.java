@@ -290,6 +290,19 @@ class StandbyNodesTest {
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false);
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), keys, List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                1,
+                1,
+                1,
+                List.of(a),
+                keys,
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 }

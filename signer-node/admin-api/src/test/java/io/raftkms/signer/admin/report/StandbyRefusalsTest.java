@@ -117,6 +117,19 @@ class StandbyRefusalsTest {
                 .guesses(null)
                 .build();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(leader), List.of(key), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                1,
+                1,
+                1,
+                List.of(leader),
+                List.of(key),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 }

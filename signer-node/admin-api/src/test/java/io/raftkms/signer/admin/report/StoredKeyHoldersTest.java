@@ -18,7 +18,7 @@ class StoredKeyHoldersTest {
             whole device none   | c
             share nothing share | b
             whole deleted none  | c
-            whole down released |
+            whole down deleted  |
             """)
     void warnsOfTheMembersThatAreKnownToLackTheKey(String held, String lacking) {
         StoredKeyHolders key = StoredKeyHolders.all(report(held)).get(0);
@@ -34,7 +34,6 @@ class StoredKeyHoldersTest {
             whole deleted whole   | b | true
             none none deleted     |   | true
             whole none down       | b | true
-            none released whole   |   | true
             whole none whole      | b | false
             none nothing whole    |   | false
             none down whole       |   | false
@@ -70,13 +69,12 @@ class StoredKeyHoldersTest {
         assertThat(refusals).isEqualTo(allowed ? List.of() : List.of(MessageCode.SHARES_TOO_FEW));
     }
 
-    /** @param held {@link StoredKeyFacts#held}, or {@code none}, {@code down} or {@code released} (an older program) */
+    /** @param held {@link StoredKeyFacts#held}, or {@code none} or {@code down} */
     private static ClusterReport report(String held) {
         List<ClusterReport.Member> members = new ArrayList<>();
         for (String word : held.split(" ", -1)) {
             String name = "abc".substring(members.size(), members.size() + 1);
             List<StoredKeyFacts> stored = switch (word) {
-                case "released" -> null;
                 case "none" -> List.of();
                 default -> List.of(new StoredKeyFacts("A6F4BC32", word, false));
             };
@@ -92,6 +90,19 @@ class StoredKeyHoldersTest {
                     name, "0" + name, name + ":26670", "follower", up, null, 0L, up ? facts : null, false));
         }
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                members,
+                List.of(),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 }

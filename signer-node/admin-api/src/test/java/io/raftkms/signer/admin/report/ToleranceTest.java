@@ -98,7 +98,20 @@ class ToleranceTest {
                     name, "0" + name, name + ":26670", member.role(), true, null, 0L, facts, false));
         }
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                members,
+                keys,
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     @Test

@@ -54,7 +54,7 @@ final class CertificateInstallCommand extends BaseCommand {
 
     @Option(
             names = "--allow-absent",
-            description = "Change to a new CA even if a member or relay is unreachable or runs an older release. Such"
+            description = "Change to a new CA even if a member or relay is unreachable. Such"
                     + " a host may be cut off until it trusts the new CA. This option is implied if you name a file.")
     private boolean allowAbsent;
 

@@ -37,8 +37,7 @@ public final class ExitHelp {
             CONFIGURATION + "the configuration has errors, or does not contain this chain";
     public static final String NOT_RUNNING = WRONG_PLACE + "the member is not running";
     public static final String NOT_RUNNING_OR_OLD_LEADER =
-            WRONG_PLACE + "the member is not running, or the leader runs an older version (run the command on"
-                    + " the leader's host)";
+            WRONG_PLACE + "the member is not running, or the command must run on the leader's host";
     public static final String NO_LEADER_IN_TIME = NO_LEADER + "no leader within 10 s, or the outcome is unknown";
 
     private ExitHelp() {}

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.TLS
                     + "the invitation is incomplete, damaged or expired, a member refuses its certificate, or no member can be reached and verified",
             ExitHelp.ENVIRONMENT + "this host does not have the member's address, or a port is in use",
-            ExitHelp.WRONG_PLACE + "the service did not start, or the members run an older release",
+            ExitHelp.WRONG_PLACE + "the service did not start",
             ExitHelp.STATE + "the invitation was already used",
             ExitHelp.REFUSED + "another member has this name or address",
             ExitHelp.NO_LEADER + "no majority of the members answered"

@@ -89,12 +89,9 @@ public final class RelayUpdateCommand extends BaseCommand {
             err().println("Starting a new process beside the running relay.");
             return client.call(RelayRoute.UPDATE, new RelayUpdateRequest(OwnProgram.launcher()), READY);
         } catch (CommandException failed) {
-            throw switch (failed.failures().get(0).code()) {
-                case MEMBER_TOO_OLD ->
-                    new CommandException(MessageCode.RELAY_NEEDS_RESTART, "the relay runs an older release");
-                case MEMBER_NOT_RUNNING -> RelayFiles.notRunning(relay);
-                default -> failed;
-            };
+            throw failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING
+                    ? RelayFiles.notRunning(relay)
+                    : failed;
         }
     }
 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             ExitHelp.OK + "the mark is confirmed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
-            ExitHelp.WRONG_PLACE + "the member is not running, or the leader runs an older version",
+            ExitHelp.WRONG_PLACE + "the member is not running",
             ExitHelp.REFUSED + "the mark was not confirmed in time, or the key is paused, sealed or not enrolled",
             ExitHelp.NO_LEADER_IN_TIME
         })

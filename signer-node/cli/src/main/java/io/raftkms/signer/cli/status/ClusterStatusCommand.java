@@ -86,7 +86,7 @@ public final class ClusterStatusCommand extends BaseCommand {
         return usage("the cluster has no chain " + chainId + Text.meant(chainId, known));
     }
 
-    /** A member of an older release does not put its configuration file into its advice. */
+    /** Some advice leaves the configuration file to the command. */
     private void print(Object json, List<String> lines, Configuration configuration) {
         String file = configuration.file().toString();
         result.print(json, out -> lines.forEach(line -> out.println(ConfigurationPaths.fill(line, file))));

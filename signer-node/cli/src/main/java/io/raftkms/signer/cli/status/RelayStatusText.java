@@ -55,7 +55,7 @@ final class RelayStatusText {
     }
 
     private static String node(Chain chain) {
-        if (chain.state().equals(RelayStatus.INACTIVE)) {
+        if (chain.dialing() == RelayStatus.Dialing.INACTIVE) {
             return "not dialed: the chain is prepared, or has left the cluster";
         }
         return (chain.connected() ? "connected" : "not connected") + " (" + chain.state() + ")";

@@ -103,16 +103,13 @@ final class StatusText {
         for (ClusterReport.Member member : report.answering()) {
             MemberFacts facts = member.facts();
             String begin = "WARNING: member " + member.name() + ": ";
-            // Members of older versions do not report all of these.
             if (facts.certificate() != null && facts.certificate().warning() != null) {
                 lines.add(begin + facts.certificate().warning());
             }
             if (facts.disk() != null && facts.disk().warning() != null) {
                 lines.add(begin + facts.disk().warning());
             }
-            if (facts.warnings() != null) {
-                facts.warnings().forEach(warning -> lines.add(begin + warning));
-            }
+            facts.warnings().forEach(warning -> lines.add(begin + warning));
         }
         // Enrolled keys that no member signs with. Nothing depends on them.
         for (UnusedKey key : report.unusedKeys()) {

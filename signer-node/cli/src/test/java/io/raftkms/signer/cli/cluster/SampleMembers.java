@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.StoredKeyFacts;
 import java.util.ArrayList;
@@ -55,7 +56,20 @@ public final class SampleMembers {
                     one.listener()));
         }
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                leader,
+                3,
+                57,
+                57,
+                all,
+                plain.keys(),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     public static String nonce(String name) {

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.peer.UnknownCallException;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.ForwardedBy;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletionException;
  * Lets operators give commands to any member: passes a call for the leader on to it, over the connection between the
  * members, and hands the leader's answer back unchanged. {@link AdminRoute} says which commands.
  *
- * <p>If the leader does not take the command, for example because its program is older, this member answers as without
+ * <p>If the leader does not take the command, for example because it is starting, this member answers as without
  * forwarding: it names the leader. A command is sent once. If no answer arrives, its outcome is unknown, and only the
  * operator may repeat it.
  */
@@ -75,6 +76,9 @@ public final class CommandForwarding implements RouteGroup {
     }
 
     private static AdminReply lost(MemberId leader, Throwable failure) {
+        if (UnknownCallException.caused(failure)) {
+            return AdminReply.NOT_TAKEN;
+        }
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return AdminReply.failed(
                 AdminReply.CONFLICT,

@@ -10,13 +10,11 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AddMemberRequest;
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.status.ClusterView;
@@ -71,13 +69,13 @@ public final class GroupCommands implements RouteGroup {
      * vote.
      */
     private static Optional<String> tooOld(AddMemberRequest joiner, byte[] answer, int version) {
-        int known;
+        MemberFacts facts;
         try {
-            MemberPlace place = AdminJson.read(answer, MemberFacts.class).place();
-            known = place == null ? 0 : place.entryVersion();
-        } catch (IllegalArgumentException unreadable) {
-            known = 0;
+            facts = PeerCalls.FACTS.reply().reader().apply(answer);
+        } catch (IllegalArgumentException refused) {
+            return Optional.of(joiner.id() + ": " + refused.getMessage());
         }
+        int known = facts.place().entryVersion();
         return known >= version
                 ? Optional.empty()
                 : Optional.of("log entries have version " + version + ", but " + joiner.id()

@@ -41,8 +41,6 @@ import java.util.stream.Stream;
  * <p>The promise never expires, and a return ends only the guess that it names. So a return may be late, repeated or lost;
  * it is sent again for as long as the ledger here has the guess. If another leader has signed the guessed bytes meanwhile, it
  * has reserved them first. That ended the guess, and the return changes nothing.
- *
- * <p>A leader of an older release ignores the request, and answers with its facts.
  */
 public final class GuessReturns implements PeerService<Command.Return, Nothing> {
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);

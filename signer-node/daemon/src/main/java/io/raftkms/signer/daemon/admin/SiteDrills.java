@@ -148,7 +148,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 .thenApply(said -> said.agreed()
                         ? Optional.empty()
                         : Optional.of("member " + id.name() + " cannot take part: "
-                                + Objects.requireNonNullElse(said.refusal(), "its raftkms version is too old")));
+                                + Objects.requireNonNullElse(said.refusal(), "it is starting")));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.UnknownEntryException;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.AnswersReport;
@@ -120,9 +121,9 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code ForwardedCommands}
  * </table>
  *
- * <p>A member answers a marker that it does not know with its facts. So does an older release, and a member that is starting
- * and does not serve the call yet. The module consensus asks for {@link #FACTS} too, with an empty request, but only to see
- * whether the other member answers.
+ * <p>A member answers with an error if it does not know a marker, or is starting and does not serve the call yet. Version 0.3.1
+ * answers with its facts instead, so the fields of every reply can be absent. The module consensus asks for {@link #FACTS} too,
+ * with an empty request, to see whether the other member answers, and which version it runs.
  *
  * <p>To add a call, give it a row, a constant and a place in {@link #ALL}, and pass its service to {@link
  * PeerDispatcher#serve}. Never change the bytes of a released call, because members of two releases run side by side.
@@ -132,20 +133,23 @@ public final class PeerCalls {
     private static final Codec<Boolean> STORED =
             new Codec<>(stored -> ascii(stored ? "stored" : ""), bytes -> Arrays.equals(bytes, ascii("stored")));
 
-    public static final PeerCall<Nothing, MemberFacts> FACTS = question("facts", "", MemberFacts.class);
+    /** A member below the {@link UpgradeFloor} counts as one that does not answer. */
+    private static final Codec<MemberFacts> ADMITTED_FACTS = new Codec<>(AdminJson::bytes, PeerCalls::readFacts);
 
-    /** An older program answers with all of its facts. */
+    public static final PeerCall<Nothing, MemberFacts> FACTS =
+            new PeerCall<>("facts", Marker.alone(""), NO_BYTES, ADMITTED_FACTS, Right.anyMember(), null);
+
     public static final PeerCall<ChainSelection, MemberFacts> SELECTED_FACTS = new PeerCall<>(
             "facts of some chains",
             Marker.beforeBody("facts-of "),
             jsonObject(ChainSelection.class),
-            json(MemberFacts.class),
+            ADMITTED_FACTS,
             Right.anyMember(),
             null);
 
-    /** The member first asks the others for their shares. An older program answers with what it has heard last. */
-    public static final PeerCall<Nothing, MemberFacts> SURVEYED_FACTS =
-            question("facts after a survey", "surveyed-facts", MemberFacts.class);
+    /** The member first asks the others for their shares. */
+    public static final PeerCall<Nothing, MemberFacts> SURVEYED_FACTS = new PeerCall<>(
+            "facts after a survey", Marker.alone("surveyed-facts"), NO_BYTES, ADMITTED_FACTS, Right.anyMember(), null);
 
     public static final PeerCall<Nothing, AnswersReport.Member> ANSWERS =
             question("answers", "answers", AnswersReport.Member.class);
@@ -252,7 +256,6 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> false),
             false);
 
-    /** The facts with which an older program answers cannot be read as a reply. */
     public static final PeerCall<Observations.Question, Observations> OBSERVATIONS = new PeerCall<>(
             "observations",
             Marker.beforeBody("observations "),
@@ -342,14 +345,14 @@ public final class PeerCalls {
      * The newest membership that a member knows.
      *
      * @param entry index of the configuration entry
-     * @param members ids of its members; null if the membership is not settled, or from a program without this question
+     * @param members ids of its members; null if the membership is not settled
      */
     public record NewestMembership(long entry, List<String> members) {}
 
     /**
      * A member that has applied this index knows everything that was committed before it asked.
      *
-     * @param readIndex null from a member that cannot prove that it leads, or from a program without this question
+     * @param readIndex null from a member that cannot prove that it leads
      */
     public record ReadIndex(Long readIndex) {}
 
@@ -362,13 +365,13 @@ public final class PeerCalls {
      */
     public record DrillStep(String drill, String site, List<String> members, long seconds, boolean begin) {}
 
-    /** @param refusal why the member does not agree; null from older programs, which answer with their facts */
+    /** @param refusal why the member does not agree; null from 0.3.1 while it starts */
     public record DrillReply(boolean agreed, String refusal) {}
 
     /**
      * @param publicKeys in hex
-     * @param unused those of them that no chain uses; not sent if there are none, or by older programs
-     * @param seals whether the caller would send {@link #SEALED_KEYS}; not sent if false
+     * @param unused those of them that no chain uses; not sent if there are none
+     * @param seals whether the caller would send {@link #SEALED_KEYS}; only 0.3.1 reads this
      */
     public record AskedKeys(
             List<String> publicKeys,
@@ -388,14 +391,14 @@ public final class PeerCalls {
     }
 
     /**
-     * @param holdings null from older programs, which answer with their facts
+     * @param holdings null from 0.3.1 while it starts
      * @param encrypts whether the member stores pushed keys encrypted
      * @param refusal why it stores no key now; null if it does
      */
     public record HeldKeys(List<KeyHolding> holdings, boolean encrypts, String refusal) {}
 
     /**
-     * All fields are null from older programs.
+     * All fields are null from 0.3.1 while it starts.
      *
      * @param key the public X25519 key of the running process; null with a refusal
      * @param voucher the host key's signature of it
@@ -416,7 +419,7 @@ public final class PeerCalls {
         }
     }
 
-    /** @param refusals empty if every key is stored; null from older programs */
+    /** @param refusals empty if every key is stored; null from 0.3.1 while it starts */
     public record TakenKeys(List<String> refusals) {}
 
     /**
@@ -440,7 +443,7 @@ public final class PeerCalls {
         }
     }
 
-    /** @param pages null from a member that cannot read its record, and from older programs */
+    /** @param pages null from a member that cannot read its record */
     public record Pages(List<BlockPage> pages) {
         public Pages {
             pages = pages == null ? null : List.copyOf(pages);
@@ -455,7 +458,7 @@ public final class PeerCalls {
         }
     }
 
-    /** @param filled for some of the asked chains; null from older programs */
+    /** @param filled for some of the asked chains; null from 0.3.1 while it starts */
     public record Stretches(List<Filled> filled) {
         public Stretches {
             filled = filled == null ? null : List.copyOf(filled);
@@ -515,6 +518,15 @@ public final class PeerCalls {
             throw new IllegalArgumentException("it is not a log entry", e);
         }
         throw new IllegalArgumentException("it is the wrong kind of log entry");
+    }
+
+    private static MemberFacts readFacts(byte[] json) {
+        MemberFacts facts = jsonObject(MemberFacts.class).reader().apply(json);
+        Optional<String> refusal = UpgradeFloor.check("it", facts.version());
+        if (refusal.isPresent()) {
+            throw new IllegalArgumentException(refusal.get());
+        }
+        return facts;
     }
 
     private static ForwardedCommand readCommand(byte[] json) {

@@ -17,12 +17,9 @@ import java.util.concurrent.Executor;
 
 /**
  * Answers the peer calls of a push, and hands the keys to the {@link KeyReceiver}. An invited member accepts only sealed
- * keys. An older sender cannot seal them, and is refused at its first question, before it sends a secret.
+ * keys.
  */
 public final class KeyEntrance {
-    private static final String OLDER_SENDER =
-            "it joined with an invitation, and the sender is too old to tell it from a thief; upgrade the sender";
-
     private final MemberId self;
     private final InvitedHost host;
     private final PeerService<AskedKeys, HeldKeys> held;
@@ -46,24 +43,17 @@ public final class KeyEntrance {
         calls.serve(PeerCalls.SEALED_KEYS, this::takeSealed);
         calls.serve(PeerCalls.SEALING_KEY, (caller, nothing) -> offer());
         calls.serve(PeerCalls.GIVE_KEYS, this::takePlain);
-        calls.serve(PeerCalls.HELD_KEYS, this::held);
+        calls.serve(PeerCalls.HELD_KEYS, held);
     }
 
     CompletableFuture<SealingOffer> offer() {
         return CompletableFuture.supplyAsync(host::offer, blocking);
     }
 
-    CompletableFuture<HeldKeys> held(MemberId caller, AskedKeys asked) {
-        return held.answer(caller, asked)
-                .thenApply(reply -> self.isInvited() && !asked.seals()
-                        ? new HeldKeys(reply.holdings(), reply.encrypts(), OLDER_SENDER)
-                        : reply);
-    }
-
     CompletableFuture<TakenKeys> takePlain(MemberId caller, GivenKeys given) {
         if (self.isInvited()) {
             given.gifts().forEach(KeyPayload::wipe);
-            return refused(OLDER_SENDER);
+            return refused("it joined with an invitation, and accepts only sealed keys");
         }
         return take.answer(caller, given);
     }

@@ -216,7 +216,7 @@ public final class KeySender {
 
     private Holder holder(MemberSettings.Member other, String fingerprint, HeldKeys held, SealingOffer offer) {
         if (held.holdings() == null) {
-            return unreachable(other, "it is starting, or runs an older version");
+            return unreachable(other, "it is starting");
         }
         MemberId id = other.id();
         Optional<String> host = InvitedHost.fingerprint(id, offer);
@@ -225,10 +225,7 @@ public final class KeySender {
                 ? host.isPresent() && host.equals(confirmed)
                 : known.ids().contains(id.toString());
         String refusal = id.isInvited() && host.isEmpty()
-                ? Objects.requireNonNullElse(
-                        offer.refusal(),
-                        "it shows no host fingerprint, because it is starting or runs an older release; a member that"
-                                + " joined with an invitation needs the current release to receive keys")
+                ? Objects.requireNonNullElse(offer.refusal(), "it shows no host fingerprint, because it is starting")
                 : held.refusal();
         return new Holder(
                 id.toString(),

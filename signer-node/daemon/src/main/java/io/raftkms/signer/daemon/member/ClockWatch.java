@@ -140,7 +140,7 @@ final class ClockWatch {
         long askedMillis = clock.millis();
         PeerCalls.askFacts(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, unreachable) -> {
             long roundTrip = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - askedNanos);
-            // Members of older versions do not tell their time. A late answer shows that this process was stalled.
+            // A late answer shows that this process was stalled.
             if (theirs == null || roundTrip > ANSWER.toMillis()) {
                 aheadMillis.remove(other);
             } else {

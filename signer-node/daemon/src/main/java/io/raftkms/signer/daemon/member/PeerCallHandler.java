@@ -72,11 +72,11 @@ final class PeerCallHandler implements PeerHandler {
 
     /**
      * Creates the dispatcher of status calls, to which the other services are added as they start. Until its service is
-     * added, a call is answered with facts, as by an older program.
+     * added, a call gets an error.
      */
     PeerDispatcher dispatchFor(ClusterMember member) {
-        PeerDispatcher calls = new PeerDispatcher(
-                member, PeerCalls.FACTS, whenServed(there -> there.view().facts()));
+        PeerDispatcher calls = new PeerDispatcher(member);
+        calls.serve(PeerCalls.FACTS, whenServed(there -> there.view().facts()));
         calls.serve(
                 PeerCalls.SELECTED_FACTS,
                 (caller, selection) -> served.thenApply(there -> there.view().facts(selection)));

@@ -7,6 +7,7 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -37,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Answers the question that each relay asks once a second: who leads, who the members are, and which keys and chains there are.
@@ -142,6 +142,10 @@ final class RelayCalls {
         } catch (IllegalArgumentException unreadable) {
             return ToRelay.refusing(self, "the relay's report cannot be read");
         }
+        Optional<String> belowFloor = UpgradeFloor.check("relay " + relay.name(), said.version());
+        if (belowFloor.isPresent()) {
+            return ToRelay.refusing(self, belowFloor.get());
+        }
         GroupConfiguration group = member.group();
         Leadership leadership = member.leadership();
         boolean caughtUp = member.caughtUp();
@@ -150,26 +154,13 @@ final class RelayCalls {
                 .map(chain -> chain.inEffect(ledger))
                 .map(chain -> RelayChain.of(chain, relay.name(), isActive(chain, ledger, caughtUp)))
                 .toList();
-        List<KeyId> shown = shownKeys.get();
         Set<String> served = new HashSet<>(allowed);
         if (said.journal() != null) {
             journals.accept(said.journal().ofRelay(relay.name(), served));
         }
-        List<String> tooOldFor = Stream.concat(
-                        shown.stream()
-                                .filter(key -> !said.reads(key.publicKey()))
-                                .map(KeyId::chainId),
-                        allowed.stream().filter(chain -> !said.serves(networks.apply(chain))))
-                .filter(served::contains)
-                .distinct()
-                .toList();
         if (!said.waiting()) {
-            remember(caller, said, allowed, tooOldFor);
+            remember(caller, said, allowed);
         }
-        // An older relay does not read the chains. Without a key it does not dial.
-        shown.stream()
-                .filter(key -> !said.servesVotes(networks.apply(key.chainId()), key))
-                .forEach(key -> served.remove(key.chainId()));
         chains.stream().filter(chain -> !chain.active()).forEach(chain -> served.remove(chain.id()));
         return new ToRelay(
                 self,
@@ -182,15 +173,11 @@ final class RelayCalls {
                         .map(one -> HostPort.of(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
-                shown.stream()
+                shownKeys.get().stream()
                         .filter(key -> served.contains(key.chainId()))
                         .map(key -> RelayKey.of(key, ledger.key(key), networks.apply(key.chainId())))
                         .toList(),
-                caughtUp
-                        ? chains.stream()
-                                .filter(chain -> chain.keys().stream().allMatch(said::reads))
-                                .toList()
-                        : null,
+                caughtUp ? chains : null,
                 // An admitted relay is ready before its first chain, which a command may read at once.
                 grants.isAdmitted(relay)
                         || chains.stream().anyMatch(chain -> !chain.rpcPorts().isEmpty()));
@@ -203,8 +190,7 @@ final class RelayCalls {
                 && ledger.key(key).map(state -> !state.sealed()).orElseGet(() -> !caughtUp && member.hasRecorded(key));
     }
 
-    private synchronized void remember(
-            RelayCaller caller, FromRelay said, List<String> allowed, List<String> tooOldFor) {
+    private synchronized void remember(RelayCaller caller, FromRelay said, List<String> allowed) {
         RelayIdentity identity = caller.identity();
         List<String> warnings = new ArrayList<>(said.warnings());
         Duration left = Duration.between(clock.instant(), identity.until());
@@ -231,7 +217,6 @@ final class RelayCalls {
                 said.process(),
                 allowed,
                 null,
-                tooOldFor,
                 said.authorities(),
                 said.unreachable());
         heard.remove(relay.copy());

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** Sends this member's journal to the other members that may lead, and receives theirs. */
@@ -19,8 +18,6 @@ public final class JournalCopies {
     public static final Duration INTERVAL = Duration.ofMillis(500);
 
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    /** An older release answers every page with all of its facts. */
-    private static final Duration AFTER_DECLINE = Duration.ofSeconds(10);
 
     private final ClusterMember member;
     private final MemberObserver observer;
@@ -55,11 +52,7 @@ public final class JournalCopies {
                     other,
                     PeerCalls.JOURNAL
                             .ask(member, other, page, ANSWER)
-                            .thenCompose(taken -> taken
-                                    ? CompletableFuture.completedFuture(from.delivered(page))
-                                    : new CompletableFuture<JournalCursor>()
-                                            .completeOnTimeout(
-                                                    from.failed(), AFTER_DECLINE.toMillis(), TimeUnit.MILLISECONDS))
+                            .thenApply(taken -> taken ? from.delivered(page) : from.failed())
                             .exceptionally(failure -> from.failed()));
         }
     }

@@ -104,12 +104,10 @@ final class JournalStore {
                 .takeWhile(one -> one.height() < question.fromHeight())
                 .count();
         int first = (int) Math.max(0, older - EARLIER_REQUESTS);
-        long untilMs = sampled.nowMs() - Objects.requireNonNullElse(question.knownMs(), 0L);
+        long untilMs = sampled.nowMs() - question.knownMs();
         List<Asked> wanted = all.stream()
                 .skip(first)
                 .filter(one -> one.arrivedMs() <= untilMs)
-                .filter(one -> question.knownMs() != null
-                        || (Objects.equals(one.by(), sampled.by()) && !Asked.WAITING.equals(one.code())))
                 .toList();
         return new Observations(
                 sampled.by(),

@@ -461,9 +461,6 @@ final class MissJudge {
     }
 
     private static boolean reachesNode(ObservedState state) {
-        return state == ObservedState.REFUSING
-                || state == ObservedState.SLOW
-                || state == ObservedState.ADMITTED
-                || state == ObservedState.PARKED;
+        return state == ObservedState.REFUSING || state == ObservedState.ADMITTED || state == ObservedState.PARKED;
     }
 }

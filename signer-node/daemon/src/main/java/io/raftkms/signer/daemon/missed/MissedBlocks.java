@@ -102,7 +102,7 @@ public final class MissedBlocks {
         this.clock = files.clock();
         this.fewQuestions = new RateLimit(IN_OVERLOAD, IN_OVERLOAD, nanoTime.getAsLong());
         this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
-        this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
+        this.shared = new SharedRecord(member, files, this::recent, disk);
         this.week = new SharedWeek(member, files, shared, this::recent, nanoTime);
         this.weekReports =
                 new WeekReports(week, id -> !readers.sources(id).isEmpty(), files.clock(), nanoTime, threads);

@@ -6,7 +6,6 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.HeightRange;
-import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import java.io.IOException;
@@ -14,14 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,9 +30,6 @@ final class SharedRecord {
     /** With one more page, a reply still fits into a message between members. */
     private static final int REPLY_BYTES = 256 * 1024;
 
-    /** An older release answers every page with all of its facts, so it gets no further page for this long. */
-    private static final Duration DECLINED = Duration.ofMinutes(1);
-
     private static final int MOST_GAPS = 1000;
     private static final int MOST_REPLIES = 200;
 
@@ -44,20 +37,12 @@ final class SharedRecord {
     private final PageFiles files;
     private final Function<String, BlockRecord> unstored;
     private final Executor disk;
-    private final LongSupplier nanoTime;
-    private final Map<MemberId, Long> declinedNanos = new ConcurrentHashMap<>();
 
     /** A record, and the members that have not contributed to it. */
     record Collected(BlockRecord record, List<String> unreachable) {}
 
     /** @param unstored the newest blocks of a chain, if this member leads */
-    SharedRecord(
-            ClusterMember member,
-            PageFiles files,
-            Function<String, BlockRecord> unstored,
-            Executor disk,
-            LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
+    SharedRecord(ClusterMember member, PageFiles files, Function<String, BlockRecord> unstored, Executor disk) {
         this.member = member;
         this.files = files;
         this.unstored = unstored;
@@ -73,15 +58,7 @@ final class SharedRecord {
 
     /** Returns at once. */
     void store(BlockPage page) {
-        declinedNanos.values().removeIf(since -> nanoTime.getAsLong() - since > DECLINED.toNanos());
-        others().filter(other -> !declinedNanos.containsKey(other))
-                .forEach(other -> PeerCalls.STORE_PAGE
-                        .ask(member, other, page, ANSWER)
-                        .thenAccept(taken -> {
-                            if (!taken) {
-                                declinedNanos.put(other, nanoTime.getAsLong());
-                            }
-                        }));
+        others().forEach(other -> PeerCalls.STORE_PAGE.ask(member, other, page, ANSWER));
         keep(page);
     }
 
@@ -157,20 +134,6 @@ final class SharedRecord {
                 .filter(heights -> heights.from() >= range.from())
                 .sorted(Comparator.comparingLong(HeightRange::from))
                 .toList();
-    }
-
-    /** One reply with the newest pages in these closed gaps. Waits for it, and is empty if there is none. */
-    Optional<List<BlockPage>> inGaps(MemberId other, String chainId, List<Stretch.Gap> gaps) {
-        List<HeightRange> heights =
-                gaps.stream().map(gap -> new HeightRange(gap.from(), gap.to())).toList();
-        long blocks = gaps.stream().mapToLong(gap -> gap.to() - gap.from() + 1).sum();
-        return ask(other, new PeerCalls.AskedPages(chainId, heights, blocks, false))
-                .join();
-    }
-
-    /** Whether a member may have left pages out of this reply. */
-    static boolean isFull(List<BlockPage> reply) {
-        return AdminJson.bytes(reply).length >= REPLY_BYTES;
     }
 
     private CompletableFuture<Optional<List<BlockPage>>> ask(MemberId other, PeerCalls.AskedPages question) {

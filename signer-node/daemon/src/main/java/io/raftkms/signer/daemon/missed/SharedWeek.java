@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -165,7 +164,7 @@ final class SharedWeek {
                     .exceptionally(failure -> new PeerCalls.Stretches(List.of()))
                     .join();
             if (reply == null || reply.filled() == null) {
-                return fillFromOlder(other, sinceMs, began);
+                return false;
             }
             progress = false;
             for (PeerCalls.Filled filled : reply.filled()) {
@@ -194,35 +193,6 @@ final class SharedWeek {
             }
         }
         return new PeerCalls.AskedStretches(asked);
-    }
-
-    /**
-     * An older release has only pages, and searches its whole week for heights that it lacks. So it gets one question for each
-     * chain and report, and none about the newest blocks, which it sends anyway.
-     */
-    private boolean fillFromOlder(MemberId other, long sinceMs, long began) {
-        boolean complete = true;
-        for (Map.Entry<String, Known> entry : known.entrySet()) {
-            Known chain = entry.getValue();
-            List<Stretch.Gap> gaps = chain.gapsFor(other, sinceMs).stream()
-                    .filter(gap -> !gap.open())
-                    .toList();
-            if (gaps.isEmpty()) {
-                continue;
-            }
-            Optional<List<BlockPage>> reply =
-                    isOver(began, FILLING) ? Optional.empty() : pages.inGaps(other, entry.getKey(), gaps);
-            if (reply.isEmpty()) {
-                return false;
-            }
-            ChainWeek found = new ChainWeek(List.of());
-            found.add(reply.get(), gaps);
-            if (!chain.week.fill(found.stretches())) {
-                chain.hasAllOf(other, sinceMs);
-            }
-            complete &= !SharedRecord.isFull(reply.get());
-        }
-        return complete;
     }
 
     /** Answers for as many chains as fit into one reply, and leaves out a chain whose files cannot be read. */

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * How all members answered requests: the latest answers, and the last minutes. Older programs answer {@link
- * PeerCalls#ANSWERS} and {@link PeerCalls#MINUTES} with their facts; they count as not reporting.
+ * How all members answered requests: the latest answers, and the last minutes. While it starts, version 0.3.1
+ * can answer with its facts; it then counts as not reporting.
  */
 public final class AnswersView {
     private static final Duration PEER_ANSWER = Duration.ofMillis(500);

@@ -28,6 +28,7 @@ import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.PeerCall;
+import io.raftkms.signer.signing.peer.UnreadableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -308,7 +309,7 @@ public final class ClusterView {
                                 one.id(),
                                 Optional.ofNullable(said).map(MemberFacts::disk).map(MemberFacts.Disk::warning));
                     } else {
-                        reach.callFailed(one.id(), CallFailure.of(failure));
+                        reach.callFailed(one.id(), whyFailed(failure));
                     }
                     return Optional.ofNullable(said);
                 }));
@@ -321,6 +322,12 @@ public final class ClusterView {
                     answers.forEach((id, answer) -> facts.put(id, answer.join()));
                     return facts;
                 });
+    }
+
+    private static String whyFailed(Throwable failure) {
+        return failure.getCause() instanceof UnreadableException refused
+                ? refused.getMessage()
+                : CallFailure.of(failure);
     }
 
     /** @param facts of the members that answered; a member that is missing here was not asked */

@@ -85,13 +85,9 @@ public final class Successors {
     }
 
     /**
-     * How long a member has run Raft, up to {@link FailoverBudget#WARM}; zero while it hears no leader. A member of an older
-     * release that does not say counts as warm.
+     * How long a member has run Raft, up to {@link FailoverBudget#WARM}; zero while it hears no leader.
      */
     private static Duration warmth(MemberFacts facts) {
-        if (facts.reach() == null) {
-            return FailoverBudget.WARM;
-        }
         Long openMs = facts.reach().raftOpenMs();
         return openMs == null || "".equals(facts.follows())
                 ? Duration.ZERO

@@ -80,9 +80,9 @@ class CommandForwardingTest {
         assertThat(refusal.detail()).isEqualTo("no key is enrolled");
     }
 
-    /** The fixture's member b answers every status call with its facts, as programs without forwarding do. */
+    /** The fixture's member b answers every status call with its facts, as version 0.3.1 does while it starts. */
     @Test
-    void leaderWithAnOlderProgramIsNamed() {
+    void leaderThatDoesNotTakeTheCommandIsNamed() {
         Failure refusal = refused("/v1/pause", PAUSE);
 
         assertThat(refusal.code()).isEqualTo(MessageCode.NOT_THE_LEADER);

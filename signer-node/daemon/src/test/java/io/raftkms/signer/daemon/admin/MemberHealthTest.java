@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.admin.report.SampleShares;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -50,7 +51,7 @@ class MemberHealthTest {
                 sample.members(),
                 sample.keys(),
                 List.of(),
-                null,
+                SampleHealth.HEALTHY,
                 null);
     }
 }

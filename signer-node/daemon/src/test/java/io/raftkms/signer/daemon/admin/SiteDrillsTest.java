@@ -17,6 +17,7 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.ProblemReport;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SiteLoss;
 import io.raftkms.signer.daemon.calls.PeerCalls;
@@ -138,7 +139,20 @@ class SiteDrillsTest {
 
     private static ClusterReport report(ClusterReport.Member... members) {
         return new ClusterReport(
-                true, null, null, "c", "a", "a", 1, 1, 1, List.of(members), List.of(KEY), List.of(), null, null);
+                true,
+                null,
+                null,
+                "c",
+                "a",
+                "a",
+                1,
+                1,
+                1,
+                List.of(members),
+                List.of(KEY),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
     }
 
     private static ClusterReport.Member one(String name, String site, boolean signs) {

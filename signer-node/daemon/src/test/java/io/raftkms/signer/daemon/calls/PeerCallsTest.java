@@ -3,11 +3,14 @@ package io.raftkms.signer.daemon.calls;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
+import io.raftkms.consensus.message.UpgradeFloor;
+import io.raftkms.consensus.peer.UnknownCallException;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ServedCall;
@@ -204,22 +207,33 @@ class PeerCallsTest {
     }
 
     @Test
-    void everyMemberGetsFactsForARequestThatIsNotServed() {
+    void everyMemberGetsFactsButAnErrorForARequestThatIsNotServed() {
         MemberFacts facts = new MemberFactsBuilder("1.0").build();
-        PeerDispatcher dispatcher = new PeerDispatcher(
-                member, PeerCalls.FACTS, (caller, nothing) -> CompletableFuture.completedFuture(facts));
+        PeerDispatcher dispatcher = new PeerDispatcher(member);
+        dispatcher.serve(PeerCalls.FACTS, (caller, nothing) -> CompletableFuture.completedFuture(facts));
         dispatcher.serve(PeerCalls.MEMBERS, neverRuns());
         dispatcher.serve(PeerCalls.DRILL, neverRuns());
 
         for (MemberId caller : EVERYONE) {
-            for (String request : List.of("", "of a later release", "command {}", "members ", "drill ")) {
-                assertThat(dispatcher.answer(caller, bytes(request)).join()).isEqualTo(AdminJson.bytes(facts));
+            assertThat(dispatcher.answer(caller, bytes("")).join()).isEqualTo(AdminJson.bytes(facts));
+            for (String request : List.of("of a later release", "command {}", "members ", "drill ")) {
+                assertThatThrownBy(dispatcher.answer(caller, bytes(request))::join)
+                        .hasCauseInstanceOf(UnknownCallException.class);
             }
         }
     }
 
     @Test
-    void factsOfAnOlderMemberAreNoConsent() {
+    void memberBelowTheFloorDoesNotAnswerWithFacts() {
+        member.answerStatus(VOTER, AdminJson.bytes(new MemberFactsBuilder("0.3.0").build()));
+        assertThatThrownBy(ask(PeerCalls.FACTS, Nothing.NOTHING)::join).hasRootCauseMessage(UpgradeFloor.refusal("it"));
+
+        member.answerStatus(VOTER, AdminJson.bytes(new MemberFactsBuilder("0.3.1-SNAPSHOT").build()));
+        assertThat(ask(PeerCalls.FACTS, Nothing.NOTHING).join().version()).isEqualTo("0.3.1-SNAPSHOT");
+    }
+
+    @Test
+    void factsOfAStartingMemberOfVersion031AreNoConsent() {
         member.answerStatus(VOTER, AdminJson.bytes(new MemberFactsBuilder("1.0").build()));
 
         assertThat(ask(PeerCalls.MEMBERS, Nothing.NOTHING).join().members()).isNull();
@@ -240,7 +254,7 @@ class PeerCallsTest {
 
     @Test
     void dispatcherRejectsAMarkerThatCouldBeConfused() {
-        PeerDispatcher dispatcher = new PeerDispatcher(member, PeerCalls.FACTS, neverRuns());
+        PeerDispatcher dispatcher = new PeerDispatcher(member);
         PeerCall<DrillStep, DrillReply> drill = PeerCalls.DRILL;
         dispatcher.serve(drill, neverRuns());
 

@@ -24,7 +24,6 @@ import io.raftkms.signer.marks.rpc.RpcReply;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -206,20 +205,6 @@ class DisagreeingNodesTest {
 
         independent.fail();
         assertThat(doubts(List.of(), first.uri(), independent.uri())).anyMatch(why -> why.contains("val-2"));
-    }
-
-    @Test
-    void nodeBehindAnOlderRelayMayBeTheNodeAtAnyAddress() {
-        RelayedRpc newer = relays;
-        relays = (node, chainId, question, limit) -> newer.ask(node, chainId, question, limit)
-                .thenApply(reply -> new RpcReply(
-                        reply.status(),
-                        new String(reply.body(), StandardCharsets.UTF_8)
-                                .replaceFirst("\"id\":\"\\w+\",", "")
-                                .getBytes(StandardCharsets.UTF_8)));
-
-        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).isEmpty();
-        assertThat(doubts(List.of(secondPort()), first.uri())).hasSize(1);
     }
 
     @Test

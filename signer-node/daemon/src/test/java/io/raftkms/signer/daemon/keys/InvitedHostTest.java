@@ -9,7 +9,6 @@ import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
-import io.raftkms.signer.daemon.calls.PeerCalls.AskedKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.GivenKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.HeldKeys;
 import io.raftkms.signer.daemon.calls.PeerCalls.SealingOffer;
@@ -121,18 +120,10 @@ class InvitedHostTest {
     }
 
     @Test
-    void invitedMemberRefusesAnOlderSenderAndOtherMembersAcceptIt() {
-        AskedKeys older = new AskedKeys(List.of(), List.of());
-
-        assertThat(entrance(D, invited).held(A, older).join().refusal()).isNotNull();
+    void onlyAnInvitedMemberRefusesKeysThatAreNotSealed() {
         assertThat(entrance(D, invited).takePlain(A, keys).join().refusals()).hasSize(1);
         assertThat(stored).isEmpty();
-        assertThat(entrance(D, invited)
-                        .held(A, new AskedKeys(List.of(), List.of(), true))
-                        .join()
-                        .refusal())
-                .isNull();
-        assertThat(entrance(A, sender).held(D, older).join().refusal()).isNull();
+
         assertThat(entrance(A, sender).takePlain(D, keys).join().refusals()).isEmpty();
     }
 

@@ -132,11 +132,11 @@ class LeadershipSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 600, 2", "600, 0, 1", "5, 20, 2", "20, 5, 1", "0, , 2"})
-    void drainedLeaderPrefersTheWarmerMember(long firstSeconds, Long secondSeconds, int successor) {
+    @CsvSource({"0, 600, 2", "600, 0, 1", "5, 20, 2", "20, 5, 1"})
+    void drainedLeaderPrefersTheWarmerMember(long firstSeconds, long secondSeconds, int successor) {
         start(false, true);
         sites.get(1).startedMillis = millis - firstSeconds * 1000;
-        sites.get(2).startedMillis = secondSeconds == null ? null : millis - secondSeconds * 1000;
+        sites.get(2).startedMillis = millis - secondSeconds * 1000;
 
         leader.suffer(Cause.UNFIT);
         pass(2000);
@@ -455,8 +455,8 @@ class LeadershipSimulationTest {
         boolean cutOff;
         boolean reachesNode = true;
 
-        /** Null for an older release, which does not report its start. */
-        Long startedMillis;
+        /** Unless a test restarts it, the member is warm. */
+        long startedMillis = millis - 2 * FailoverBudget.WARM.toMillis();
 
         private final Candidacy candidacy;
         private final RequestOrigins origins = new RequestOrigins(LeadershipSimulationTest.this::nanos);
@@ -587,9 +587,6 @@ class LeadershipSimulationTest {
         }
 
         private ReachFacts reach() {
-            if (startedMillis == null) {
-                return null;
-            }
             // Few different values keep the cache of reports small.
             long openMs = Math.min((millis - startedMillis) / 1000 * 1000, 2 * FailoverBudget.WARM.toMillis());
             return new ReachFacts(openMs, openMs, Map.of(), List.of(), List.of());

@@ -48,7 +48,7 @@ class ClockWatchTest {
     }
 
     @Test
-    void memberOfAnOlderVersionDoesNotCount() {
+    void memberThatTellsNoTimeDoesNotCount() {
         tells(FakeMember.B, null);
         tells(FakeMember.C, NOW - 5000L);
         compare();

@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -14,7 +15,6 @@ import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.admin.report.OlderRelays;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.admin.report.ToRelay;
@@ -117,6 +117,7 @@ class RelayCallsTest {
                 .lastAsked("20000001/0/prevote")
                 .roundTripMs(0.1)
                 .answers(new MemberFacts.Answers(null, 0, 2, 5L, true, why))
+                .because(ReasonCode.UNCONFIRMED)
                 .build();
         RelayIdentity identity =
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false);
@@ -149,40 +150,29 @@ class RelayCallsTest {
     }
 
     @Test
-    void olderRelayGetsNoKeyForANetworkThatItWouldServeWrongly() {
+    void relayBelowTheFloorIsRefusedAndOneAtTheFloorGetsItsKeysWithTheirNetworks() {
         networks.put("chain-1", NetworkSetting.named("berachain"));
         networks.put("chain-2", Network.ofRawBytes());
         RelayCaller caller = new RelayCaller(
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false),
                 "10.0.0.5");
+        FromRelay below = FromRelay.current("0.3.0", List.of(), List.of(), null, null);
+        FromRelay atFloor = FromRelay.current("0.3.1-SNAPSHOT", List.of(), List.of(), null, null);
 
-        assertThat(calls.answer(caller, AdminJson.bytes(OlderRelays.report("1", List.of(), List.of())))
-                        .keys())
-                .extracting(RelayKey::chainId)
-                .containsExactly("chain-2");
-        assertThat(calls.relays().get(0).tooOldFor()).containsExactly("chain-1");
+        ToRelay refused = calls.answer(caller, AdminJson.bytes(below));
+        assertThat(refused.refusal()).isEqualTo(UpgradeFloor.refusal("relay node"));
+        assertThat(refused.keys()).isEmpty();
 
-        assertThat(calls.answer(caller, AdminJson.bytes(FromRelay.current("2", List.of(), List.of(), null, null)))
-                        .keys())
+        assertThat(calls.answer(caller, AdminJson.bytes(atFloor)).keys())
                 .extracting(RelayKey::network)
                 .containsExactly("berachain", "celestia");
-        assertThat(calls.relays().get(0).tooOldFor()).isEmpty();
-    }
-
-    @Test
-    void olderRelayKeepsTheKeyOfANetworkWithUpstreamsVotes() {
-        networks.put("chain-1", NetworkSetting.named("greenfield"));
-
-        assertThat(call("node", "10.0.0.5", 365, List.of()).keys())
-                .extracting(RelayKey::chainId)
-                .containsExactly("chain-1");
-        assertThat(calls.relays().get(0).tooOldFor()).containsExactly("chain-1");
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {
         RelayIdentity identity =
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
-                new RelayCaller(identity, address), AdminJson.bytes(OlderRelays.report("1", List.of(), warnings)));
+                new RelayCaller(identity, address),
+                AdminJson.bytes(FromRelay.current("1", List.of(), warnings, null, null)));
     }
 }

@@ -24,6 +24,7 @@ import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
@@ -274,7 +275,7 @@ final class ScrapedCluster implements AutoCloseable {
                 recovered ? List.of(new ChainFacts.Recovered(CHAIN, address)) : List.of(),
                 null,
                 Map.copyOf(missed));
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .links(configured ? links() : List.of())
                 .keys(configured ? List.of(MemberFacts.Key.of(key, usable)) : List.of())
                 .follows("a")
@@ -297,7 +298,7 @@ final class ScrapedCluster implements AutoCloseable {
                 members,
                 member.ledger().keys().stream().map(KeyReport::of).toList(),
                 UnusedKey.find(member.ledger(), members),
-                null,
+                SampleHealth.of(led, led ? null : "no leader", led ? null : "start the stopped members"),
                 null);
     }
 

@@ -99,8 +99,7 @@ class SharingNodesTest {
                 List.of(),
                 null,
                 null,
-                null,
-                null,
+                List.of(node.chainId()),
                 null,
                 null,
                 null);

@@ -6,7 +6,8 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
-import io.raftkms.signer.signing.reason.OlderReasons;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,8 +31,8 @@ class SuspectRequestsTest {
 
     @Test
     void requestForAnotherChainIsNamedOncePerLink() {
-        refuse(new PrivvalRequest.PubKey("other-1"), "not on \"other-1\"");
-        refuse(new PrivvalRequest.PubKey("other-2"), "not on \"other-2\"");
+        refuse(new PrivvalRequest.PubKey("other-1"), ReasonCode.WRONG_CHAIN, "not on \"other-1\"");
+        refuse(new PrivvalRequest.PubKey("other-2"), ReasonCode.WRONG_CHAIN, "not on \"other-2\"");
 
         assertThat(requests.warnings())
                 .singleElement()
@@ -41,12 +42,17 @@ class SuspectRequestsTest {
 
     @Test
     void nodeThatAsksForOldVotesIsNoMistake() {
-        refuse(Requests.request(Requests.prevote(5)), "height regression");
+        refuse(Requests.request(Requests.prevote(5)), ReasonCode.HEIGHT_REGRESSION, "height regression");
 
         assertThat(requests.warnings()).isEmpty();
     }
 
-    private void refuse(PrivvalRequest request, String detail) {
-        requests.answered(LINK, request, RequestOutcome.REFUSED, Optional.of(OlderReasons.read(detail)), Duration.ZERO);
+    private void refuse(PrivvalRequest request, ReasonCode code, String detail) {
+        requests.answered(
+                LINK,
+                request,
+                RequestOutcome.REFUSED,
+                Optional.of(new Reason(code, detail, Optional.empty())),
+                Duration.ZERO);
     }
 }

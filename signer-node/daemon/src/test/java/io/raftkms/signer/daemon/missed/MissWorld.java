@@ -396,7 +396,7 @@ final class MissWorld implements ChainRecorder.Sources {
                 new LinkReasons(error, null, null, null),
                 null);
         return new RelayReport(
-                name, "", "", heardMs, "", List.of(link), List.of(), null, null, null, null, null, null, null);
+                name, "", "", heardMs, "", List.of(link), List.of(), null, null, List.of(CHAIN), null, null, null);
     }
 
     private int round(long height) {

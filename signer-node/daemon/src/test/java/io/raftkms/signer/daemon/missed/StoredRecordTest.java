@@ -90,7 +90,7 @@ class StoredRecordTest {
         // An older release answers with its facts.
         member.answerStatus(FakeMember.C, "{\"name\":\"c\"}".getBytes(StandardCharsets.UTF_8));
 
-        SharedRecord.Collected all = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run, () -> 0)
+        SharedRecord.Collected all = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run)
                 .collect(CHAIN, HeightRange.ALL);
 
         assertThat(all.unreachable()).containsExactly("c");
@@ -125,7 +125,7 @@ class StoredRecordTest {
                         ? CompletableFuture.completedFuture(answer(pages, (byte[]) arguments[1]))
                         : method.invoke(fake, arguments));
 
-        BlockRecord record = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run, () -> 0)
+        BlockRecord record = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run)
                 .collect(CHAIN, HeightRange.ALL)
                 .record();
 

@@ -59,7 +59,6 @@ class WeekTest {
     private final Map<MemberId, SharedWeek> members = new HashMap<>();
     private final List<Stretch.Gap> askedGaps = new ArrayList<>();
     private BlockRecord unstoredOfB = BlockRecord.EMPTY;
-    private List<BlockPage> pagesOfOlderB;
     private WeekReports reports;
     private int longestReply;
     private long nanos;
@@ -243,10 +242,10 @@ class WeekTest {
     }
 
     @Test
-    void anOlderMemberFillsAGapWithPagesAndTheRestIsNotSeen() throws IOException {
+    void anotherMemberFillsAGapAndTheRestIsNotSeen() throws IOException {
         List<BlockPage> all = pages(1, 1, 300, during(250, 5, MissReason.NODE_DOWN));
         store("a", List.of(all.get(0), all.get(9)));
-        pagesOfOlderB = all.subList(0, 7);
+        store("b", all.subList(0, 7));
 
         WeekReport report = report(1);
 
@@ -371,15 +370,11 @@ class WeekTest {
         PageFiles files = new PageFiles(data.resolve(id.name()), CLOCK);
         Function<String, BlockRecord> unstored = chain -> id.equals(FakeMember.B) ? unstoredOfB : BlockRecord.EMPTY;
         return new SharedWeek(
-                member, files, new SharedRecord(member, files, unstored, Runnable::run, () -> 0), unstored, () -> 0);
+                member, files, new SharedRecord(member, files, unstored, Runnable::run), unstored, () -> 0);
     }
 
     private byte[] answer(MemberId asked, byte[] request) {
         String[] parts = new String(request, StandardCharsets.UTF_8).split(" ", 2);
-        if (pagesOfOlderB != null && asked.equals(FakeMember.B)) {
-            return AdminJson.bytes(
-                    parts[0].equals("block-pages") ? new PeerCalls.Pages(pagesOfOlderB) : Map.of("name", "b"));
-        }
         PeerCalls.AskedStretches question =
                 AdminJson.read(parts[1].getBytes(StandardCharsets.UTF_8), PeerCalls.AskedStretches.class);
         question.gaps().values().forEach(askedGaps::addAll);

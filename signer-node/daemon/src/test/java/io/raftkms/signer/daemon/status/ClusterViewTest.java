@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.daemon.TestParts;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +39,8 @@ class ClusterViewTest {
                 .sinceSeconds(60)
                 .requests(9)
                 .lastAsked("5000000/0/prevote")
-                .answers(new MemberFacts.Answers(
-                        null, 0, 9, 100L, true, "height is too far above the last one; run: raftkms state raise"))
+                .answers(new MemberFacts.Answers(null, 0, 9, 100L, true, "height is too far above the last one"))
+                .because(ReasonCode.BEYOND_JUMP_LIMIT)
                 .build();
         member.answerStatus(
                 FakeMember.B,

@@ -27,7 +27,7 @@ public record AuthorityChange(List<Host> hosts) {
     /**
      * A member, or one copy of a relay.
      *
-     * @param facts its last report; empty if there is none, or if it runs an older release
+     * @param facts its last report; empty if there is none
      * @param answers whether the report is current
      */
     public record Host(String name, boolean relay, Optional<AuthorityFacts> facts, boolean answers) {

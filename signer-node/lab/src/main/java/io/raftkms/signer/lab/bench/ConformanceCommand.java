@@ -184,7 +184,7 @@ public final class ConformanceCommand extends NodeCommand {
     }
 
     /**
-     * The result of the conformance list. The JSON form is stable: fields may be added, but never changed or removed.
+     * The result of the conformance list.
      *
      * @param schema always {@code raftkms-conformance/1}
      * @param node version of the simulated validator nodes, as {@code v0.38}

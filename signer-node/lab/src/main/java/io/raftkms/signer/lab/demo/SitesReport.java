@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The result of {@code bench --round-trip}. The JSON form is stable: fields may be added, but never changed or removed.
+ * The result of {@code bench --round-trip}.
  *
  * @param schema always {@code raftkms-bench-sites/1}
  * @param roundTripMs simulated round trip time between any two sites

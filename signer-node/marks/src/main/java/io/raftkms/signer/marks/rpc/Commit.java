@@ -18,7 +18,7 @@ import java.util.Set;
  *     exists, precommits may still be added
  * @param validatorCount size of the validator set at this height, including the absent validators
  * @param validatorsHash the header's hash of that set, which changes with every member and voting power
- * @param proposer its address; empty if the answer has none, as through an older relay
+ * @param proposer its address; empty if the answer has none
  */
 public record Commit(
         long height,

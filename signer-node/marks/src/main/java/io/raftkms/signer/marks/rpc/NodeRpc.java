@@ -284,10 +284,6 @@ public final class NodeRpc {
         highest.note(height);
     }
 
-    boolean isRelayed() {
-        return relayed;
-    }
-
     /** Present if a call of this node has failed because the node is on another chain. */
     Optional<OtherChain> otherChain(Throwable failure) {
         return failure instanceof OtherChainException other

@@ -12,7 +12,7 @@ import java.util.Comparator;
  * @param earliest height of the oldest block that the node has kept
  * @param catchingUp whether the node is in block sync or state sync, so that its newest block is old
  * @param validator the address of the key that the node uses, upper-case hex; empty if the node does not show it
- * @param id what tells this node from others; empty if the node does not show it, or if an older relay has left it out
+ * @param id what tells this node from others; empty if the node does not show it
  */
 public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp, String validator, String id) {
     /** A node that is catching up comes after all others. */

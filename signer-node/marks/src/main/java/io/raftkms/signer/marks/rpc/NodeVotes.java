@@ -20,13 +20,11 @@ public final class NodeVotes {
     private final NodeStatus status;
     private final ConsensusState state;
     private final String address;
-    private final boolean relayed;
 
-    NodeVotes(NodeStatus status, ConsensusState state, String address, boolean relayed) {
+    NodeVotes(NodeStatus status, ConsensusState state, String address) {
         this.status = status;
         this.state = state;
         this.address = address;
-        this.relayed = relayed;
     }
 
     /**
@@ -36,11 +34,7 @@ public final class NodeVotes {
      */
     public static NodeVotes read(ChainRpc node, String address) throws IOException, InterruptedException {
         NodeStatus status = node.current();
-        return new NodeVotes(
-                status,
-                HaltedChain.votesAbove(node, status.height()),
-                address,
-                node.preferred().isRelayed());
+        return new NodeVotes(status, HaltedChain.votesAbove(node, status.height()), address);
     }
 
     /** The height that the node is deciding. Before the first block, that is the chain's {@code initial_height}. */
@@ -82,15 +76,11 @@ public final class NodeVotes {
 
     /**
      * How many different nodes of the validator these answers come from, at least. Two addresses can lead to one node, so
-     * only ids tell nodes apart. An older relay passes no id on. Its node differs from those behind other relays, but may be
-     * the node at any address.
+     * only ids tell nodes apart.
      */
     public static long ownNodes(List<NodeVotes> answers) {
         List<NodeVotes> own = answers.stream().filter(NodeVotes::usesKey).toList();
-        List<NodeVotes> behindRelays = own.stream().filter(node -> node.relayed).toList();
-        long withoutId =
-                behindRelays.stream().filter(node -> node.status.id().isEmpty()).count();
-        return own.isEmpty() ? 0 : Math.max(1, Math.max(ids(own), ids(behindRelays) + withoutId));
+        return own.isEmpty() ? 0 : Math.max(1, ids(own));
     }
 
     private static long ids(List<NodeVotes> answers) {

@@ -39,7 +39,7 @@ public final class RelayMessages {
 
     private static final byte[] FETCH = "rpc-fetch ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] ANSWER = "rpc-answer ".getBytes(StandardCharsets.US_ASCII);
-    /** Older members print it as a sentence. Newer ones parse it, so it must not change. */
+    /** Members parse it, also those of 0.3.1, so it must not change. */
     private static final String OTHER_CHAIN = "the node reports the chain id ";
 
     private static final int NOT_READ = 0;

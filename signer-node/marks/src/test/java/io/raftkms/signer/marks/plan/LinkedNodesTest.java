@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.admin.report.RelayReportBuilder;
 import io.raftkms.signer.marks.origin.LostLinks;
+import io.raftkms.signer.signing.link.LinkReasons;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -147,7 +148,7 @@ class LinkedNodesTest {
 
     private static List<LinkFacts> links(String... nodes) {
         return Stream.of(nodes)
-                .map(node -> new LinkFacts("c", node, "dialing", 0, 0, null, null, null, null, null, null))
+                .map(node -> new LinkFacts("c", node, "dialing", 0, 0, null, null, null, null, LinkReasons.NONE, null))
                 .toList();
     }
 }

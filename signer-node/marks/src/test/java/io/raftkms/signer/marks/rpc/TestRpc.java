@@ -47,8 +47,7 @@ public final class TestRpc {
         return new NodeVotes(
                 new NodeStatus(height - 1, Instant.EPOCH, 1, false, address, id),
                 new ConsensusState(height, round, 4, address, votes, true),
-                address,
-                false);
+                address);
     }
 
     static NodeAnswer answer(int status, byte[] body) throws IOException {

@@ -203,10 +203,6 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
     }
 
     private Result confirmAndSend(PushPlan plan, boolean dryRun, boolean piped) {
-        plan.items().stream()
-                .map(Item::to)
-                .filter(one -> !one.id().equals(plan.report().self()))
-                .forEach(NewReceivers::requireCurrentSender);
         if (!plan.items().isEmpty()) {
             list(plan);
         }

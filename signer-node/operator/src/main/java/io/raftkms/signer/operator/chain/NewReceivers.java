@@ -79,27 +79,9 @@ public record NewReceivers(MemberConnection connection, PrintWriter err, List<St
         List<Holder> named = report.holders().stream()
                 .filter(one -> names.contains(one.name()) && !one.id().equals(report.self()))
                 .toList();
-        named.forEach(NewReceivers::requireCurrentSender);
         confirm(named.stream()
                 .filter(one -> one.hostFingerprint() != null && needed.test(report, one))
                 .toList());
-    }
-
-    /** After an upgrade of the package, this command may be newer than the running member. */
-    static void requireCurrentSender(Holder receiver) {
-        if (receiver.invited()
-                && receiver.unreachable() == null
-                && receiver.hostFingerprint() == null
-                && receiver.refusal() == null) {
-            throw olderSender(receiver.name());
-        }
-    }
-
-    private static CommandException olderSender(String name) {
-        return new CommandException(
-                MessageCode.KEY_NOT_STORED,
-                "this member runs an older release, which cannot confirm " + name + " as a receiver of keys",
-                "Restart this member with the new release, and repeat the command.");
     }
 
     private Holder await(KeyHoldersRequest request, String name) {
@@ -108,10 +90,6 @@ public record NewReceivers(MemberConnection connection, PrintWriter err, List<St
             Optional<Holder> found = connection.call(AdminRoute.KEY_HOLDERS, request).holders().stream()
                     .filter(one -> one.name().equals(name))
                     .findFirst();
-            if (found.isEmpty() && request.joiner() != null) {
-                throw olderSender(name);
-            }
-            found.ifPresent(NewReceivers::requireCurrentSender);
             Optional<String> obstacle =
                     found.isEmpty() ? Optional.of(name + " is not a voter with keys") : obstacle(found.get());
             if (obstacle.isEmpty()) {

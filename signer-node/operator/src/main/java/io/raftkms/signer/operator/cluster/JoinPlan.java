@@ -47,7 +47,6 @@ final class JoinPlan {
     private final Optional<Member> old;
     private final JoinShares shares;
     private final RemovalCheck leader;
-    private boolean leaderJudges;
 
     private JoinPlan(JoinGoal goal, ClusterReport report, RemovalCheck leader) {
         this.leader = leader;
@@ -139,9 +138,8 @@ final class JoinPlan {
         if (old.get().name().equals(report.leader())) {
             return new JoinStep.MoveLeadership(nextLeader(old.get()));
         }
-        // An older leader knows no newcomer, and would demand the share that the new member must not have yet.
         RemoveMemberRequest request = consent.isPresent()
-                ? new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare() || !leaderJudges, joined.name())
+                ? new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare(), joined.name())
                 : new RemoveMemberRequest(old.get().name(), signs ? joined.name() : null, goal.allowNoSpare());
         return new JoinStep.Remove(request, consent);
     }
@@ -151,8 +149,7 @@ final class JoinPlan {
         String newcomer = signs ? goal.name() : null;
         try {
             if (old.isPresent()) {
-                leaderJudges = leader.require(
-                        new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare(), newcomer), report);
+                leader.askLeader(new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare(), newcomer));
             }
             if (signs) {
                 // The consents are planned from this member's view, so that view must show the dealers too.

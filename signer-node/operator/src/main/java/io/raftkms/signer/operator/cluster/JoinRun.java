@@ -277,13 +277,8 @@ final class JoinRun {
             return true;
         } catch (CommandException failed) {
             MessageCode code = first(failed).code();
-            // An older member may have become the leader since the check. The next plan takes that into account.
-            boolean judgedByAnother = code == MessageCode.SHARES_TOO_FEW
-                    && step instanceof JoinStep.Remove remove
-                    && remove.request().newcomer() != null;
             // The connection has already waited for a handover, so this leader takes the command only on its own host.
-            if (code == MessageCode.NOT_THE_LEADER
-                    || !(judgedByAnother || Poller.isLeaderChange(failed) || PASSING.contains(code))) {
+            if (code == MessageCode.NOT_THE_LEADER || !(Poller.isLeaderChange(failed) || PASSING.contains(code))) {
                 throw failed;
             }
             endure(step.getClass(), PATIENCE, first(failed));

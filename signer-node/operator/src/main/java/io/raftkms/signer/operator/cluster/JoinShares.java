@@ -38,19 +38,7 @@ final class JoinShares {
 
     /** Why the new member could not get its shares, although {@link SpareShares} finds enough holders. */
     Optional<Failure> obstacle() {
-        return waiting.stream()
-                .flatMap(key -> tooOld(key).or(() -> weakened(key)).stream())
-                .findFirst();
-    }
-
-    private Optional<Failure> tooOld(FittingShares key) {
-        return report.answering().stream()
-                .filter(one -> staying(key).contains(one.name()) && ShareOutlook.isOlder(one))
-                .findFirst()
-                .map(one -> Failure.of(
-                        MessageCode.MEMBER_TOO_OLD,
-                        one.name() + " runs a release that cannot create a share for a new member",
-                        "Upgrade " + one.name() + ", and repeat this command."));
+        return waiting.stream().flatMap(key -> weakened(key).stream()).findFirst();
     }
 
     private Optional<Failure> weakened(FittingShares key) {

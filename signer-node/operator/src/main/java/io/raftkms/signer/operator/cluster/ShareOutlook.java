@@ -4,7 +4,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.FittingShares;
 import io.raftkms.signer.admin.report.KeyTable;
-import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.Quorum;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +15,6 @@ import java.util.function.Predicate;
  * and whether a removed member's share still fits. Says nothing about a cluster with whole keys.
  */
 final class ShareOutlook {
-    /** Programs that know this version of the log also report the shares of removed members. */
-    private static final int REPORTS_FORMER_HOLDERS = 4;
-
     private final ClusterReport report;
     private final KeyTable table;
     private final String file;
@@ -89,8 +85,7 @@ final class ShareOutlook {
 
     /** Whether waiting cannot change what {@link #removedShare} says. */
     boolean isSettled(String removed, KeyTable before) {
-        return !names(ShareOutlook::isOlder).isEmpty()
-                || table.shares().stream().allMatch(key -> isUseless(removed, key, before) || hasNoSpare(key));
+        return table.shares().stream().allMatch(key -> isUseless(removed, key, before) || hasNoSpare(key));
     }
 
     /**
@@ -111,10 +106,6 @@ final class ShareOutlook {
                 + (key.formerHolders().contains(removed) ? " is still valid. " : " may still be valid. ");
         String refresh =
                 "  " + Remedy.run("cluster shares refresh").with(options).at(file);
-        List<String> older = names(ShareOutlook::isOlder);
-        if (!older.isEmpty()) {
-            return List.of(warning + "Upgrade " + String.join(", ", older) + ", then run:", refresh);
-        }
         if (hasNoSpare(key)) {
             String why = warning + "With only " + key.threshold()
                     + " holders, the members do not refresh their shares automatically. ";
@@ -143,19 +134,12 @@ final class ShareOutlook {
         return !unchanged
                 && key.unfinished().isEmpty()
                 && !key.formerHolders().contains(removed)
-                && names(one -> one.facts() == null
-                                || isOlder(one)
-                                || one.name().equals(removed))
+                && names(one -> one.facts() == null || one.name().equals(removed))
                         .isEmpty();
     }
 
     private boolean hasNoSpare(FittingShares key) {
         return key.spare() == 0 && unseen(key).isEmpty() && key.unfinished().isEmpty();
-    }
-
-    static boolean isOlder(ClusterReport.Member member) {
-        MemberFacts facts = member.facts();
-        return facts != null && (facts.place() == null || facts.place().entryVersion() < REPORTS_FORMER_HOLDERS);
     }
 
     /** The members that may or may not have a share. */

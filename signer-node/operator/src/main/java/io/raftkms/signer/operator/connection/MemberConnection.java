@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.admin.api.AdminRequest;
@@ -71,12 +72,16 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     public ClusterReport status() {
-        return get(AdminRoute.STATUS);
+        ClusterReport report = get(AdminRoute.STATUS);
+        requireFloor(report.self(), report.members());
+        return report;
     }
 
     /** What the members say about these chains, and about all chains that the cluster does not define. */
     public MembersReport members(Collection<String> chains) {
-        return asked(() -> client.call(AdminRoute.MEMBERS, new ChainSelection(Set.copyOf(chains))));
+        MembersReport report = asked(() -> client.call(AdminRoute.MEMBERS, new ChainSelection(Set.copyOf(chains))));
+        requireFloor(report.self(), report.members());
+        return report;
     }
 
     public LedgerReport ledger() {
@@ -301,15 +306,18 @@ public final class MemberConnection implements AutoCloseable {
         awaitLeader(this::onlyMembers);
     }
 
-    /** A member of an older release has no shorter answer than its status. */
     private MembersReport onlyMembers() {
-        try {
-            return members(List.of());
-        } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
-                throw failed;
+        return members(List.of());
+    }
+
+    /** After an upgrade of the package, this command is newer than the running member. */
+    private static void requireFloor(String self, List<ClusterReport.Member> members) {
+        for (ClusterReport.Member member : members) {
+            if (member.name().equals(self) && member.facts() != null) {
+                UpgradeFloor.check("member " + self, member.facts().version()).ifPresent(refusal -> {
+                    throw new CommandException(MessageCode.MEMBER_TOO_OLD, refusal);
+                });
             }
-            return MembersReport.of(status());
         }
     }
 

@@ -41,7 +41,6 @@ final class ClusterSurvey {
     private final Map<MemberId, Welcome> answers = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<ConnectionDiagnosis> failures = new ArrayList<>();
-    private boolean someTooOld;
 
     private ClusterSurvey() {}
 
@@ -78,9 +77,6 @@ final class ClusterSurvey {
             }
         } else if (outcome instanceof WelcomeOutcome.Failed failed) {
             failures.add(failed.diagnosis());
-        } else {
-            someTooOld = true;
-            problems.add(address + ": it runs an older release");
         }
     }
 
@@ -294,14 +290,12 @@ final class ClusterSurvey {
                         .map(line -> "\n" + line)
                         .collect(Collectors.joining());
         String causes = failures.isEmpty() ? "" : new Diagnoses(failures, any -> false).advice() + ". ";
-        return someTooOld
-                ? new CommandException(MessageCode.MEMBER_TOO_OLD, detail)
-                : new CommandException(
-                        MessageCode.GROUP_NO_ANSWER,
-                        detail,
-                        causes
-                                + "A new member can join only after all first members have started. If all these addresses are outdated, run `"
-                                + Remedy.named("cluster invite") + "` again, and name a current member with --via.");
+        return new CommandException(
+                MessageCode.GROUP_NO_ANSWER,
+                detail,
+                causes
+                        + "A new member can join only after all first members have started. If all these addresses are outdated, run `"
+                        + Remedy.named("cluster invite") + "` again, and name a current member with --via.");
     }
 
     /** One member alone cannot lock another member out of the new one. */

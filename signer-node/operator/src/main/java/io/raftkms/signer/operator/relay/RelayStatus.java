@@ -1,5 +1,8 @@
 package io.raftkms.signer.operator.relay;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
@@ -25,6 +28,7 @@ import io.raftkms.signer.signing.link.LinkState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -32,16 +36,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code status} shows on a relay's host. It judges only this relay: a chain that is down here may still sign through
- * another one. The JSON form is final: fields may be added, but never changed or removed.
+ * another one.
  *
- * @param verdict the name of the worst {@link Verdict} among the problems
+ * @param verdict the worst among the problems
  * @param admitted null if no member has said so, and for a certificate from the CA, which needs no admission
- * @param members empty unless the relay runs this release
+ * @param members empty unless the relay runs
  * @param problems the worst first
  */
 @NullMarked
 public record RelayStatus(
-        String verdict,
+        Verdict verdict,
         String headline,
         String relay,
         String fingerprint,
@@ -50,24 +54,48 @@ public record RelayStatus(
         List<Member> members,
         List<Chain> chains,
         List<ProblemReport> problems) {
-    /** The state of a chain that is prepared or moved out, whose node the relay therefore does not dial. */
-    public static final String INACTIVE = "inactive";
-
-    private static final String UNKNOWN = "unknown";
+    /** Whether the relay dials a node. */
+    public enum Dialing {
+        ACTIVE,
+        /** The chain is prepared or moved out. */
+        INACTIVE,
+        /** The relay does not run, or runs a newer release with other states of links. */
+        UNKNOWN
+    }
 
     /**
      * One node of a chain.
      *
      * @param address where the relay dials it
-     * @param state that of its link, {@code inactive} or {@code unknown}
+     * @param link null unless the dialing is active
      */
-    public record Chain(String chainId, String address, String state, boolean connected) {
-        static Chain of(String chainId, String address, String state) {
-            return new Chain(
-                    chainId,
-                    address,
-                    state,
-                    state.equals(LinkState.ADMITTED.text()) || state.equals(LinkState.PARKED.text()));
+    @JsonPropertyOrder({"chainId", "address", "state", "connected"})
+    public record Chain(
+            String chainId,
+            String address,
+            @JsonIgnore Dialing dialing,
+            @JsonIgnore @Nullable LinkState link) {
+        static Chain of(RelayState.Node node) {
+            return Stream.of(LinkState.values())
+                    .filter(link -> link.text().equals(node.state()))
+                    .findFirst()
+                    .map(link -> new Chain(node.chainId(), node.address(), Dialing.ACTIVE, link))
+                    .orElseGet(() -> new Chain(node.chainId(), node.address(), Dialing.UNKNOWN, null));
+        }
+
+        /** The state of the link, or else {@code inactive} or {@code unknown}. */
+        @JsonProperty
+        public String state() {
+            return link == null ? dialing.name().toLowerCase(Locale.ROOT) : link.text();
+        }
+
+        boolean isConnecting() {
+            return link == LinkState.DIALING || link == LinkState.HANDSHAKE;
+        }
+
+        @JsonProperty
+        public boolean connected() {
+            return link == LinkState.ADMITTED || link == LinkState.PARKED;
         }
     }
 
@@ -94,11 +122,11 @@ public record RelayStatus(
     private static RelayStatus stopped(
             RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, String seen) {
         Stream<Chain> planned = RelayNodes.of(configuration, own, defined).nodes().stream()
-                .map(node -> Chain.of(node.chainId(), node.address().toString(), UNKNOWN));
+                .map(node -> new Chain(node.chainId(), node.address().toString(), Dialing.UNKNOWN, null));
         Problem silent =
                 ProblemKind.RELAY_SILENT.seen(seen, "start the relay: " + StartLine.ofRelay(configuration.file()));
         return new RelayStatus(
-                Verdict.DOWN.name(),
+                Verdict.DOWN,
                 Verdict.DOWN + ": relay " + own.name() + " is not running",
                 own.name(),
                 own.fingerprint(),
@@ -112,7 +140,7 @@ public record RelayStatus(
     static RelayStatus running(
             RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, RelayState state) {
         RelayTroubles troubles = new RelayTroubles(configuration, own, defined, state);
-        List<Member> members = troubles.members();
+        List<Member> members = state.members();
         List<Chain> dialed = troubles.dialed();
         boolean answered = members.stream().anyMatch(member -> member.name() != null);
         List<Problem> problems = new ArrayList<>();
@@ -130,7 +158,7 @@ public record RelayStatus(
         problems.sort(Comparator.comparing(Problem::severity).reversed());
         Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
         return new RelayStatus(
-                verdict.name(),
+                verdict,
                 verdict + ": relay " + own.name() + " is running, and " + connected(dialed),
                 own.name(),
                 own.fingerprint(),
@@ -165,8 +193,8 @@ public record RelayStatus(
     private static List<Chain> withInactive(Stream<Chain> dialed, List<RelayChain> defined) {
         Stream<Chain> inactive = defined.stream()
                 .filter(chain -> !chain.active())
-                .flatMap(chain ->
-                        chain.ports().stream().map(port -> Chain.of(chain.id(), "tcp://127.0.0.1:" + port, INACTIVE)));
+                .flatMap(chain -> chain.ports().stream()
+                        .map(port -> new Chain(chain.id(), "tcp://127.0.0.1:" + port, Dialing.INACTIVE, null)));
         return Stream.concat(dialed, inactive)
                 .sorted(Comparator.comparing(Chain::chainId))
                 .toList();
@@ -174,7 +202,7 @@ public record RelayStatus(
 
     /** As for a member, a process that does not run has a code of its own. */
     public ExitCode exitCode() {
-        return switch (Verdict.valueOf(verdict)) {
+        return switch (verdict) {
             case OK -> ExitCode.OK;
             case DEGRADED -> ExitCode.DEGRADED;
             case DOWN -> running ? ExitCode.FOUND : ExitCode.WRONG_PLACE;

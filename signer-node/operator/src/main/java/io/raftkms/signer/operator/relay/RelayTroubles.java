@@ -7,14 +7,12 @@ import io.raftkms.consensus.message.RemedyPlace;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RelayState;
-import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.api.RelayState.Node;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
-import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
@@ -25,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -71,30 +68,20 @@ public record RelayTroubles(
     private static final Remedy.Host WITHOUT_FILE =
             new Remedy.Host(RemedyPlace.OTHER, Optional.empty(), Optional.empty());
 
-    /** Empty if the relay runs an older release. */
-    public List<Member> members() {
-        return Objects.requireNonNullElse(state.members(), List.of());
-    }
-
     /**
-     * The relay's warnings, except those about {@link #members}.
+     * The relay's warnings, except those about members.
      *
      * @param examine the advice for a warning that has none apart from its sentence
      */
     public List<Problem> warnings(String examine) {
         return state.warnings().stream()
-                .filter(warning -> members().stream().noneMatch(member -> warning.equals(member.problem())))
+                .filter(warning -> state.members().stream().noneMatch(member -> warning.equals(member.problem())))
                 .map(warning -> ProblemKind.UNKNOWN.seen(warning, examine))
                 .toList();
     }
 
     /** @param explained whether other problems say why members do not answer */
     public List<Problem> obstacles(boolean explained) {
-        if (state.obstacles() == null) {
-            return Stream.ofNullable(state.notReady())
-                    .map(why -> ProblemKind.UNKNOWN.seen(why, ASK_A_MEMBER).as(Verdict.DOWN))
-                    .toList();
-        }
         List<Problem> problems = new ArrayList<>();
         for (RelayState.Obstacle obstacle : state.obstacles()) {
             ReasonCode reason = ReasonCode.ofWord(obstacle.reason());
@@ -115,9 +102,8 @@ public record RelayTroubles(
     /** The nodes that are not connected. A link that waits for its key does not dial, so it has seen nothing of its node. */
     public List<Problem> unconnected() {
         List<Chain> dialed = dialed();
-        return nodes().stream()
-                .filter(node -> node.state().equals(LinkState.DIALING.text())
-                        || node.state().equals(LinkState.HANDSHAKE.text()))
+        return state.nodes().stream()
+                .filter(node -> Chain.of(node).isConnecting())
                 .map(node -> unconnected(node, dialed))
                 .toList();
     }
@@ -135,27 +121,7 @@ public record RelayTroubles(
     }
 
     List<Chain> dialed() {
-        return nodes().stream()
-                .map(node -> Chain.of(node.chainId(), node.address(), node.state()))
-                .toList();
-    }
-
-    private List<Node> nodes() {
-        return state.nodes() != null
-                ? state.nodes()
-                : state.links().stream().map(RelayTroubles::ofOlderRelay).toList();
-    }
-
-    /** See {@link RelayState#links}. */
-    private static Node ofOlderRelay(String link) {
-        int at = link.indexOf('@');
-        int state = link.lastIndexOf(": ");
-        return new Node(
-                link.substring(0, at),
-                link.substring(at + 1, state),
-                link.substring(state + 2).replace('_', '-'),
-                null,
-                null);
+        return state.nodes().stream().map(Chain::of).toList();
     }
 
     private String advice(ReasonCode reason, @Nullable String chainId) {

@@ -48,7 +48,7 @@ public final class MarkChange {
     private static final Duration PLAN = Duration.ofSeconds(58);
 
     private static final Set<MessageCode> CANNOT_PLAN =
-            EnumSet.of(MessageCode.MEMBER_TOO_OLD, MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
+            EnumSet.of(MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
 
     private final MemberConnection connection;
     private final Remedy command;
@@ -132,28 +132,16 @@ public final class MarkChange {
         return planOfMember(request);
     }
 
-    /** Version 0.3.0 rejects the name of a suspected halt, and would take an outdated state file as an override. */
     private PlanReport planOfMember(PlanRequest request) {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
                 left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
-        try {
-            return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
-        } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.USAGE
-                    || !request.stated().contains(Statement.SUSPECTED_HALT.name())) {
-                throw failed;
-            }
-            throw new CommandException(
-                    MessageCode.MEMBER_TOO_OLD,
-                    "the member cannot check a halted chain for this command: "
-                            + failed.failures().get(0).detail());
-        }
+        return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
     }
 
     /**
-     * As {@link #run}, for a request that the leader can check alone. If the member cannot plan, because it runs an older
-     * release or lacks the key, the call goes to the leader without a plan.
+     * As {@link #run}, for a request that the leader can check alone. If the member cannot plan, because it
+     * lacks the key, the call goes to the leader without a plan.
      */
     public EnrolmentReport runOrSend(PlanRequest request, PlanReport.Call call) {
         try {

@@ -16,7 +16,6 @@ import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
 import io.raftkms.signer.operator.text.Text;
 import java.security.SecureRandom;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -50,9 +49,12 @@ public record StateExport(
 
     /** @param exit the dry run for a state file. It is called again after the question, and reads the other signers' files each time */
     public Written run(ExportRequest request, Supplier<ExitRequest> exit) {
-        Optional<ExitReport> planned;
+        if (!file.format().readByOtherSigners()) {
+            return export(request);
+        }
+        ExitReport planned;
         try {
-            planned = file.format().readByOtherSigners() ? plan(exit.get()) : Optional.empty();
+            planned = connection.onLeader(AdminRoute.EXIT, exit.get(), command);
         } catch (CommandException refused) {
             if (refused.failures().get(0).code() != MessageCode.EXPORT_REFUSED || !isStillWithTmkms(exit.get())) {
                 throw refused;
@@ -62,13 +64,10 @@ public record StateExport(
             file.check(false);
             return new Written(null, request.format(), request.chainId(), null, null, false, false, null);
         }
-        if (planned.isEmpty()) {
-            return export(request);
-        }
-        file.check(planned.get().already());
-        if (planned.get().already()) {
-            say.accept("warning: the key is already sealed, at "
-                    + Text.mark(planned.get().mark()) + ". Never give its exported state to more than one signer");
+        file.check(planned.already());
+        if (planned.already()) {
+            say.accept("warning: the key is already sealed, at " + Text.mark(planned.mark())
+                    + ". Never give its exported state to more than one signer");
         }
         confirm.run();
         ExitReport left = connection.onLeader(AdminRoute.EXIT, exit.get().forReal(), command);
@@ -108,18 +107,6 @@ public record StateExport(
                                     .at(connection.configuration().file())
                                     .asOptional()));
         });
-    }
-
-    /** Empty if the member runs an older release. */
-    private Optional<ExitReport> plan(ExitRequest dryRun) {
-        try {
-            return Optional.of(connection.onLeader(AdminRoute.EXIT, dryRun, command));
-        } catch (CommandException failed) {
-            if (!dryRun.files().isEmpty() || failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
-                throw failed;
-            }
-            return Optional.empty();
-        }
     }
 
     private Written export(ExportRequest request) {

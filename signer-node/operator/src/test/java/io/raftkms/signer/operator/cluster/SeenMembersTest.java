@@ -91,7 +91,7 @@ class SeenMembersTest {
                 null,
                 listen == null
                         ? null
-                        : new MemberFactsBuilder("0.1.0").httpListen(listen).build(),
+                        : new MemberFactsBuilder("0.4.0").httpListen(listen).build(),
                 false);
     }
 }

@@ -50,7 +50,6 @@ class ShareOutlookTest {
             a:refreshed b c:unfinished   | false | may still be valid. The members have not finished
             a:refreshed b c:former       | false | is still valid. The members have not finished
             a:refreshed b c:down         | false | Start or replace c
-            a:refreshed b c:released     | true  | may still be valid. Upgrade c
             a:former b w:witness         | true  | reshare -c a.toml --threshold 2 --holders a,b --allow-no-spare
             a:former b c:empty           | true  | Give another member a share
             """)

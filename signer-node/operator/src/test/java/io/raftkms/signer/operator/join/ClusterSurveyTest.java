@@ -73,9 +73,6 @@ class ClusterSurveyTest {
         answer(List.of(A, B, C, listener), A, listener);
         hosts.put(port(B), new WelcomeOutcome.Reply(B.id(), new byte[] {'{', '}'}));
         assertRefused(survey(A), NEW, MessageCode.GROUP_NO_ANSWER);
-
-        hosts.put(port(B), new WelcomeOutcome.TooOld());
-        assertRefused(survey(A), NEW, MessageCode.MEMBER_TOO_OLD);
     }
 
     @Test
@@ -176,7 +173,7 @@ class ClusterSurveyTest {
     void invitationIsUncheckedUntilOneMemberAnswers() {
         WelcomeOutcome.Failed silent = failed(port(B), ConnectionStage.SILENT);
         hosts.put(port(B), silent);
-        hosts.put(port(C), new WelcomeOutcome.TooOld());
+        hosts.put(port(C), new WelcomeOutcome.Reply(C.id(), new byte[] {'{'}));
 
         assertThat(survey(B, C).whyUnchecked(List.of(B, C)).orElseThrow())
                 .contains(B.host(), C.host(), silent.diagnosis().seen());

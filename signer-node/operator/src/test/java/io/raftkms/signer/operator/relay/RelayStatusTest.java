@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.api.RelayState.Node;
@@ -12,7 +13,9 @@ import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
+import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -38,8 +41,13 @@ class RelayStatusTest {
         assertThat(status.admitted()).isTrue();
         assertThat(status.chains())
                 .containsExactly(
-                        new Chain("one", NODE, "admitted", true),
-                        new Chain("two", "tcp://127.0.0.1:27200", RelayStatus.INACTIVE, false));
+                        new Chain("one", NODE, RelayStatus.Dialing.ACTIVE, LinkState.ADMITTED),
+                        new Chain("two", "tcp://127.0.0.1:27200", RelayStatus.Dialing.INACTIVE, null));
+        assertThat(new String(AdminJson.compact(status), StandardCharsets.UTF_8))
+                .startsWith("{\"verdict\":\"OK\",")
+                .contains(
+                        "{\"chain_id\":\"one\",\"address\":\"" + NODE + "\",\"state\":\"admitted\",\"connected\":true}")
+                .contains(":27200\",\"state\":\"inactive\",\"connected\":false}");
     }
 
     @Test
@@ -94,16 +102,6 @@ class RelayStatusTest {
 
     private static String next(List<Node> nodes, Obstacle... obstacles) {
         return of(List.of(ANSWERS), nodes, obstacles).problems().get(0).next();
-    }
-
-    @Test
-    void readsTheStateOfAnOlderRelay() {
-        RelayStatus status = of(
-                new RelayState("no leader", List.of("one@" + NODE + ": waiting_for_key"), List.of(), null, null, null));
-
-        assertThat(status.exitCode()).isEqualTo(ExitCode.FOUND);
-        assertThat(status.admitted()).isNull();
-        assertThat(status.chains()).contains(new Chain("one", NODE, "waiting-for-key", false));
     }
 
     private static RelayStatus of(List<Member> members, List<Node> nodes, Obstacle... obstacles) {

@@ -19,6 +19,7 @@ import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.admin.report.SampleStatus;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -275,13 +276,26 @@ class DoctorCommandTest {
     @Test
     void doesNotAdviseItself() throws IOException {
         ClusterReport ready = SampleStatus.ready(publicKey(), "admitted");
-        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+        MemberFacts facts = new MemberFactsBuilder("0.4.0")
                 .keys(List.of(new MemberFacts.Key("chain-1", publicKey(), false)))
                 .build();
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "127.0.0.1:11900", "leader", true, 7L, null, facts, false);
         ClusterReport status = new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), ready.keys(), List.of(), null, null);
+                true,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                "a",
+                3,
+                57,
+                57,
+                List.of(a),
+                ready.keys(),
+                List.of(),
+                SampleHealth.HEALTHY,
+                null);
         assertThat(status.overview().problems())
                 .allMatch(problem -> problem.next().contains("raftkms doctor"));
 
@@ -308,7 +322,7 @@ class DoctorCommandTest {
     }
 
     private static ClusterReport withoutChains(String leader, String cause) {
-        MemberFacts facts = new MemberFactsBuilder("0.1.0").build();
+        MemberFacts facts = new MemberFactsBuilder("0.4.0").build();
         String role = leader == null ? "follower" : "leader";
         ClusterReport.Member a =
                 new ClusterReport.Member("a", "0a", "127.0.0.1:11900", role, true, 7L, null, facts, false);
@@ -325,7 +339,7 @@ class DoctorCommandTest {
                 List.of(a),
                 List.of(),
                 List.of(),
-                null,
+                SampleHealth.of(leader != null, cause, "advice"),
                 null);
     }
 

@@ -1,18 +1,24 @@
 package io.raftkms.signer.cli.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.DrainReport;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.MarkReport;
+import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SampleStatus;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.program.Home;
@@ -93,7 +99,11 @@ class ChangeCommandsTest {
 
     @Test
     void noWitnessIsAddedInPlaceOfTheLastSpareShare() throws IOException {
-        answers.put("/api/status", SampleShares.of(2, "a b c"));
+        ClusterReport status = SampleShares.of(2, "a b c");
+        answers.put("/api/status", status);
+        answers.put(AdminRoute.CHECK_REMOVAL.path(), (AdminAnswers.Computed) body -> FailureReport.of(assertThrows(
+                CommandException.class,
+                () -> SpareShares.requireInAdvance(status, AdminJson.read(body, RemoveMemberRequest.class)))));
 
         CommandRun run = run("cluster replace c w#" + SampleShares.WITNESS_NONCE + "=10.0.0.14:26670,26671");
 

@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.report.SampleCluster;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.program.Home;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,7 +173,7 @@ class StatusCommandTest {
         forty.pauseForSecondSigner("chain-1")
                 .lackKey("a", "chain-2")
                 .forgetEnrolment("chain-3")
-                .refuse("chain-4", "height regression: asked 6/0/prevote, last height 7");
+                .refuse("chain-4", ReasonCode.HEIGHT_REGRESSION, "height regression: asked 6/0/prevote, last height 7");
         ClusterReport report = forty.report();
 
         List<String> lines = new OverviewText(report, report.overview()).problems(12);

@@ -69,7 +69,7 @@ class TopCommandTest {
                 "/v1/answers",
                 NONE,
                 "/api/live",
-                OLDER_LIVE);
+                NO_BLOCKS);
 
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
             assertThat(top().out()).contains("raftkms start -c " + home.configuration());
@@ -89,8 +89,7 @@ class TopCommandTest {
         return CommandRun.in(directory, "top", "-c", home.configuration().toString());
     }
 
-    /** An older member tells no blocks. */
-    private static final Map<String, Object> OLDER_LIVE = Map.of("members", List.of());
+    private static final Map<String, Object> NO_BLOCKS = Map.of("members", List.of(), "blocks", List.of());
 
     private static final AnswersReport NONE = new AnswersReport(List.of());
 
@@ -119,7 +118,7 @@ class TopCommandTest {
                         "CHAIN STATE SIGNED MISSED POSITION NODE",
                         "chain-1 signing 2 s ago - 7/0/precommit 10.0.0.5",
                         "MEMBER ROLE ADDRESS HEARD BEHIND VERSION",
-                        "a leader 10.0.0.11:26670 7 ms - 0.1.0",
+                        "a leader 10.0.0.11:26670 7 ms - 0.4.0",
                         "b follower 10.0.0.12:26670 8 ms 4 -",
                         "c no answer 10.0.0.13:26670 - - -",
                         "a admitted chain-1 10.0.0.5 0.4 ms 7/0/precommit");

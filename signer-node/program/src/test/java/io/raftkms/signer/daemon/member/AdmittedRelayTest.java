@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
@@ -351,7 +352,7 @@ class AdmittedRelayTest {
             Files.writeString(file, text.replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:0\"\n"));
         }
         configuration = ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration();
-        relay = RelayProcess.start(configuration, "test", Clock.systemUTC(), new SecureRandom());
+        relay = RelayProcess.start(configuration, UpgradeFloor.VERSION, Clock.systemUTC(), new SecureRandom());
     }
 
     private ChainDefinition defineFor(String name) {

@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.CommandRun;
@@ -44,7 +45,7 @@ class ClusterWithoutChainTest {
 
         try (RunningMember member = RunningMember.start(
                 ConfigurationOption.read(environment(), null),
-                "test",
+                UpgradeFloor.VERSION,
                 (fault, detail, cause) -> faults.add(detail),
                 Clock.systemUTC(),
                 new SecureRandom(),

@@ -8,6 +8,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.signer.cli.join.BehindNat;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -120,7 +121,7 @@ class InvitedMembersTest {
                 name,
                 RunningMember.start(
                         configuration(name),
-                        "test",
+                        UpgradeFloor.VERSION,
                         (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                         Clock.systemUTC(),
                         new SecureRandom(),

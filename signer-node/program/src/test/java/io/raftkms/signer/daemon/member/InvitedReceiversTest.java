@@ -8,6 +8,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
@@ -234,7 +235,7 @@ class InvitedReceiversTest {
                 name,
                 RunningMember.start(
                         configuration(name),
-                        "test",
+                        UpgradeFloor.VERSION,
                         (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                         Clock.systemUTC(),
                         random,

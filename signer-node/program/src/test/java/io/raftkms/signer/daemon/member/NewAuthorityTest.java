@@ -4,6 +4,7 @@ import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -131,7 +132,7 @@ class NewAuthorityTest {
         scene.works(printed("cluster relay admit", scene.works("config check " + file)) + on("a"));
         RelayProcess spare = RelayProcess.start(
                 ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration(),
-                "test",
+                UpgradeFloor.VERSION,
                 Clock.systemUTC(),
                 new SecureRandom());
         soon().until(() -> scene.report("a").relays().size() == 2);

@@ -8,6 +8,7 @@ import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -181,7 +182,7 @@ class RecoveryFromOldDataTest {
             Files.writeString(file, Files.readString(file).replace("profile = \"lan\"", "profile = \"continent\""));
             successors.add(RunningMember.start(
                     configuration("new/" + name),
-                    "test",
+                    UpgradeFloor.VERSION,
                     (fault, detail, cause) -> {},
                     Clock.systemUTC(),
                     new SecureRandom(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.admin.api.RevokeReport;
 import io.raftkms.signer.admin.api.RevokeRequest;
@@ -108,7 +109,7 @@ class RelayedMembersTest {
         Files.writeString(file, Files.readString(file).replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:0\"\n"));
         return RelayProcess.start(
                 ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration(),
-                "test",
+                UpgradeFloor.VERSION,
                 Clock.systemUTC(),
                 random);
     }

@@ -8,6 +8,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -155,7 +156,7 @@ final class StatusScene implements AutoCloseable {
                         name,
                         RunningMember.start(
                                 configuration(name),
-                                "test",
+                                UpgradeFloor.VERSION,
                                 (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                                 Clock.systemUTC(),
                                 random,
@@ -237,7 +238,7 @@ final class StatusScene implements AutoCloseable {
         }
         relay = RelayProcess.start(
                 ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration(),
-                "test",
+                UpgradeFloor.VERSION,
                 Clock.systemUTC(),
                 random);
     }

@@ -135,11 +135,9 @@ class HostScriptsTest {
         init();
         StatusOutput status = StatusOutput.of(directory, directory.resolve("out/a"), SampleShares.of(2, members));
 
-        for (StatusOutput answer : List.of(status, status.ofOlderRelease())) {
-            Ended ended = upgrade(answer, b);
-            assertThat(ended.output()).contains(text);
-            assertThat(ended.exitCode()).isEqualTo(exitCode);
-        }
+        Ended ended = upgrade(status, b);
+        assertThat(ended.output()).contains(text);
+        assertThat(ended.exitCode()).isEqualTo(exitCode);
         assertThat(upgrade(status.reworded(), b).exitCode()).isEqualTo(exitCode);
     }
 

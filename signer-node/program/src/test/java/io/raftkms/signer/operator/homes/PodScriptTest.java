@@ -28,32 +28,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PodScriptTest {
     private static final String PROGRAM = """
             #!/bin/sh
-            case $* in *--json*) cat status.json ;; *) cat status.txt ;; esac
+            cat status.txt
             """;
 
     @TempDir
     private Path directory;
-
-    @ParameterizedTest
-    @CsvSource({"a b c, c, 0", "a b c:old, b, 0", "a b c:old, c, 1", "a b c cc:old, c, 0"})
-    void aMemberOfAnOlderImageIsReadyUnlessItLacksItsShare(String members, String name, int exitCode) throws Exception {
-        StatusOutput status = status(members);
-
-        for (StatusOutput answer : List.of(status, status.ofOlderRelease())) {
-            assertThat(probe(name, answer)).isEqualTo(exitCode);
-        }
-    }
-
-    @Test
-    void noMemberOfAnOlderImageIsReadyInAnUnhealthyCluster() throws Exception {
-        StatusOutput healthy = status("a b c");
-        String json = healthy.json().replace("\"healthy\" : true", "\"healthy\" : false");
-        String text = healthy.text().replace("HEALTHY", "NOT HEALTHY");
-
-        assertThat(probe("a", new StatusOutput(text, json))).isOne();
-        assertThat(probe("a", new StatusOutput(text, healthy.json()).ofOlderRelease()))
-                .isOne();
-    }
 
     @ParameterizedTest
     @CsvSource({
@@ -107,17 +86,6 @@ class PodScriptTest {
                 place,
                 "cluster init --chain-id c-1 --validator tcp://10.0.0.9:26658 --out out --member a=a.example --member b=b.example --member c=c.example");
         return StatusOutput.of(place, place.resolve("out/a"), SampleShares.of(2, members));
-    }
-
-    private int probe(String name, StatusOutput status) throws IOException, InterruptedException {
-        Path pod = Files.createTempDirectory(directory, "");
-        Files.writeString(pod.resolve("status.txt"), status.text());
-        Files.writeString(pod.resolve("status.json"), status.json());
-        Files.writeString(
-                Files.createDirectories(pod.resolve("home/data")).resolve("identity.json"),
-                "  \"member\" : \"" + name + "\",\n");
-        install(pod);
-        return run(new ProcessBuilder("sh", "member.sh", "ready"), pod);
     }
 
     private static void install(Path pod) throws IOException {

@@ -20,10 +20,6 @@ record StatusOutput(String text, String json) {
         }
     }
 
-    StatusOutput ofOlderRelease() {
-        return new StatusOutput(text, json.replace("key_gaps", "unknown"));
-    }
-
     /** Without the sentences by which released scripts decide. */
     StatusOutput reworded() {
         return new StatusOutput(

@@ -13,8 +13,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.PhaseTimes;
 import io.raftkms.signer.signing.SigningPhase;
-import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
-import io.raftkms.signer.signing.leader.SignatureResult.Refused;
 import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -266,13 +264,6 @@ public final class ClusterSignatureService implements SignatureService {
                 result = ForwardCodec.decodeResult(bytes);
             } catch (ForwardFormatException e) {
                 throw new CompletionException(e);
-            }
-            // A leader that runs an older release cannot sign raw bytes, so retrying is pointless. Holding the request
-            // would block the node's next vote on the same connection.
-            if (request instanceof RawBytesRequest
-                    && result instanceof Unanswered notNow
-                    && notNow.reason().code() == ReasonCode.LEADER_TOO_OLD) {
-                result = Refused.byMember(ReasonCode.LEADER_TOO_OLD.because(leader.name()));
             }
             result = received.verified(request, result);
             times.took(SigningPhase.FORWARD, System.nanoTime() - asked);

@@ -14,7 +14,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
 import io.raftkms.signer.signing.leader.wire.ForwardedReply;
 import io.raftkms.signer.signing.leader.wire.ForwardedRequest;
-import io.raftkms.signer.signing.reason.OlderReasons;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -210,8 +209,6 @@ public final class ForwardCodec {
     }
 
     private static Reason reason(String code, String sentence, String mark) {
-        return code.isEmpty()
-                ? OlderReasons.read(sentence)
-                : new Reason(ReasonCode.ofWord(code), sentence, PositionText.read(mark));
+        return new Reason(ReasonCode.ofWord(code), sentence, PositionText.read(mark));
     }
 }

@@ -4,11 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.link.LastAnswers.Failure;
-import io.raftkms.signer.signing.reason.OlderReasons;
-import io.raftkms.signer.signing.reason.PositionText;
-import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * The problems of one link, as members and relays report it. The JSON form is stable: fields may be added, but never
- * changed or removed. Fields that are null are left out.
+ * The problems of one link, as members and relays report it. Fields that are null are left out.
  *
  * @param errorCode the code of the link's last error; null if nothing is wrong with its connection
  * @param last the latest vote, proposal or request for the public key that got no signature; null if a vote or proposal
@@ -87,32 +82,6 @@ public record LinkReasons(
                 answers.proposal().map(reported).orElse(null),
                 answers.rawBytes().map(reported).orElse(null),
                 answers.network().map(Network::name).orElse(null));
-    }
-
-    /** Derives the reasons from a link report that lacks them because an older release created or forwarded it. */
-    public static LinkReasons ofOlder(
-            String lastError, String lastAsked, long failures, Long failedMs, boolean refused, String sentence) {
-        String errorCode =
-                lastError == null ? null : OlderReasons.read(lastError).code().word();
-        if (failures == 0 || failedMs == null || sentence == null) {
-            return new LinkReasons(errorCode, null, null, null);
-        }
-        Reason reason = OlderReasons.read(sentence);
-        RequestKind kind = PositionText.read(lastAsked)
-                .map(at -> at.step() == Step.PROPOSAL ? RequestKind.PROPOSAL : RequestKind.VOTE)
-                .orElse(RequestKind.PUBLIC_KEY);
-        UnsignedRequests last = new UnsignedRequests(
-                reason.code().word(),
-                reason.sentence(),
-                kind.word(),
-                refused,
-                failures,
-                failedMs,
-                lastAsked,
-                reason.mark().map(HeightRoundStep::toString).orElse(null),
-                false,
-                OlderReasons.otherChain(sentence).orElse(null));
-        return new LinkReasons(errorCode, last, null, null);
     }
 
     /** Why the link's last connection or dial attempt ended; empty if nothing is wrong with its connection. */

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Passes the answers on this process's own links to {@link Contradictions}. It finds a node that contradicts itself even
- * if the leader has changed in between, or runs an older release. Relayed requests are left to their relay.
+ * if the leader has changed in between. Relayed requests are left to their relay.
  */
 public final class OwnContradictions implements LinkEvents {
     private final Contradictions contradictions;

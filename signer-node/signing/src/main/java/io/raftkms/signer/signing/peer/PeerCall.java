@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One kind of call between members, sent through the {@code Status} method of the peer port. The request is the marker
- * followed by the body. A member that does not support the call replies with its status facts instead, so the reply
- * codec must handle that case.
+ * followed by the body. A member that does not serve the call replies with an error. Version 0.3.1 replies with
+ * its status facts instead, so the reply codec must handle that case.
  *
  * @param name for tests and messages; it is not sent
  * @param request the codec of the body

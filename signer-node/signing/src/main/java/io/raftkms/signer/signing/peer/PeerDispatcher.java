@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.peer;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.peer.UnknownCallException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,14 +19,10 @@ public final class PeerDispatcher {
     }
 
     private final ClusterMember member;
-    private final Served<?, ?> fallback;
     private final List<Served<?, ?>> served = new CopyOnWriteArrayList<>();
 
-    /** @param fallback a call without a body; it also handles every request for which no service is registered yet */
-    public <Q, R> PeerDispatcher(ClusterMember member, PeerCall<Q, R> fallback, PeerService<Q, R> service) {
+    public PeerDispatcher(ClusterMember member) {
         this.member = member;
-        this.fallback = new Served<>(fallback, service);
-        served.add(this.fallback);
     }
 
     /**
@@ -43,13 +40,17 @@ public final class PeerDispatcher {
         served.add(new Served<>(call, service));
     }
 
-    /** @param caller identified by its certificate, and admitted by the peer port */
+    /**
+     * Fails with {@link UnknownCallException} if no service has the request's marker.
+     *
+     * @param caller identified by its certificate, and admitted by the peer port
+     */
     public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
         for (Served<?, ?> one : served) {
             if (one.call().marker().begins(request)) {
                 return one.answer(member, caller, request);
             }
         }
-        return fallback.answer(member, caller, fallback.call().marker().before(new byte[0]));
+        return CompletableFuture.failedFuture(new UnknownCallException());
     }
 }

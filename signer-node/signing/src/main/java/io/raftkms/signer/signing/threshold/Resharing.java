@@ -200,8 +200,8 @@ final class Resharing {
                         reply -> {
                             ShareRefusal.unless(
                                     !reply.getProof().isEmpty(),
-                                    name + " joined with an invitation, but shows no host fingerprint; it runs an older"
-                                            + " release, or its log reports an unusable host key");
+                                    name + " joined with an invitation, but shows no host fingerprint; its log"
+                                            + " reports why it cannot use its host key");
                             ShareRefusal.unless(
                                     hosts.isConfirmed(newcomer, receivingKey, reply.getProof()),
                                     name + " does not prove that it runs on a host that you confirmed on this member;"

@@ -38,7 +38,7 @@ public final class ShareStatus {
      * @param formerHolders names of removed members whose shares still match one of this member's shares
      * @param unsaved whether a restart would lose this member's share, because its file is missing or was replaced
      * @param verifiedThreshold the threshold derived from the members' public shares; 0 if they and this member's share
-     *     do not combine to form the key; null if the member has no share, or runs a release without this check
+     *     do not combine to form the key; null if the member has no share
      * @param recipients names of the other members that got a share, even if they are unreachable or removed; empty if
      *     that is unknown
      */
@@ -65,9 +65,9 @@ public final class ShareStatus {
             this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, false, null, List.of());
         }
 
-        /** An older member reports no former holders and no recipients. */
+        /** Version 0.3.1 reports no recipients. */
         public ShareFacts {
-            formerHolders = formerHolders == null ? List.of() : List.copyOf(formerHolders);
+            formerHolders = List.copyOf(formerHolders);
             recipients = recipients == null ? List.of() : List.copyOf(recipients);
         }
     }

@@ -151,15 +151,7 @@ final class ShareSurvey {
     private Map<MemberId, ByteString> holders(Stream<MemberId> candidates) {
         Map<MemberId, ByteString> holders = new HashMap<>();
         Set<Integer> indices = new HashSet<>();
-        List<MemberId> ordered = candidates.toList();
-        for (MemberId one : ordered) {
-            boolean older = answer(one)
-                    .filter(held -> held.getKind() == Holding.Kind.SHARE_FILE
-                            && held.getReceivingKey().isEmpty())
-                    .isPresent();
-            ShareRefusal.unless(!older, one.name() + " runs an older release of raftkms; upgrade it first");
-        }
-        ordered.forEach(one -> fittingShare(one)
+        candidates.forEachOrdered(one -> fittingShare(one)
                 .filter(any -> indices.add(index(one)))
                 .ifPresent(publicShare -> holders.put(one, publicShare)));
         return holders;

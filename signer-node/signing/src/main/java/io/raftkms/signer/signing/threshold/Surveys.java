@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Asks another member in one call what it holds of all threshold keys, and tells each key's {@link Partners}. Only one
  * survey of a member runs at a time, so a slow member gets fewer calls, not more. Thread-safe.
  *
- * <p>A member is asked about each key separately if it refuses the survey or runs an older release. It is also asked about
+ * <p>A member is asked about each key separately if it refuses the survey. It is also asked about
  * a key that it holds whole, because that question tells it that shares exist ({@link WholeKeyRefusal}).
  */
 final class Surveys {

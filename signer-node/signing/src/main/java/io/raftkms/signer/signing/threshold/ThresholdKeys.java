@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
 public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>, AutoCloseable {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** The prefix of calls and replies. A member that runs an older version replies with its status facts instead. */
+    /** The prefix of calls and replies. While it starts, version 0.3.1 replies with its status facts instead. */
     private static final Marker MARKER = Marker.beforeOptionalBody("threshold\n");
 
     /** The peer call for all communication about threshold keys. */

@@ -177,20 +177,6 @@ class ForwardCodecTest {
     }
 
     @Test
-    void refusalOfAnOlderLeaderGetsItsCodeAndLosesItsAdvice() throws Exception {
-        String sentence = "height is too far above the last one: asked 5000/0/prevote, last height 0";
-        byte[] reply = ForwardedReply.newBuilder()
-                .setRefused(ForwardedReply.Refused.newBuilder()
-                        .setDescription(sentence + "; if the chain really is there, run: raftkms state raise"))
-                .build()
-                .toByteArray();
-
-        assertThat(ForwardCodec.decodeResult(reply))
-                .isEqualTo(new SignatureResult.Refused(
-                        new Reason(ReasonCode.BEYOND_JUMP_LIMIT, sentence, Optional.of(HeightRoundStep.endOf(0)))));
-    }
-
-    @Test
     void replyWithATimeThatDoesNotExistIsAFormatError() {
         for (long seconds : new long[] {Long.MAX_VALUE, Long.MIN_VALUE, 1L << 60}) {
             byte[] reply = ForwardedReply.newBuilder()

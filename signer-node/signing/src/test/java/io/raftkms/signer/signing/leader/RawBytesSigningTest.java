@@ -12,15 +12,12 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.privval.PrivvalRequest;
-import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.signing.PhaseTimes;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
-import io.raftkms.signer.signing.leader.wire.ForwardedReply;
-import io.raftkms.signer.signing.leader.wire.ForwardedRequest;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
@@ -202,31 +199,6 @@ class RawBytesSigningTest {
         member.pass(SigningMember.HOLD);
 
         assertThat(result.join()).isInstanceOf(SignatureResult.Unanswered.class);
-    }
-
-    /**
-     * An older leader decodes the request as undecoded raw bytes, which it never forwards or signs, and answers with
-     * this sentence. Waiting for another answer would keep the node's next vote waiting, too.
-     */
-    @Test
-    void leaderOfAnOlderReleaseIsNotAskedAgain() throws Exception {
-        member.cluster.follow(FakeMember.B, 1);
-        CompletableFuture<SignatureResult> result = member.ask(compactBlock());
-        ForwardedRequest sent =
-                ForwardedRequest.parseFrom(member.cluster.lastCall().request());
-
-        member.cluster
-                .lastCall()
-                .reply()
-                .complete(ForwardedReply.newBuilder()
-                        .setNotNow(ForwardedReply.NotNow.newBuilder()
-                                .setReason("request from a is not valid: only votes and proposals are forwarded"))
-                        .build()
-                        .toByteArray());
-
-        assertThat(RequestCodec.decode(sent.getPrivvalMessage().toByteArray()))
-                .isInstanceOf(PrivvalRequest.RawBytes.class);
-        assertRefused(result, ReasonCode.LEADER_TOO_OLD);
     }
 
     @Test

@@ -72,7 +72,7 @@ class InvitedNewcomerTest {
     }
 
     @Test
-    void refusesANewcomerThatAnswersLikeAnOlderRelease() throws Exception {
+    void refusesANewcomerWithoutAProofOfItsHost() throws Exception {
         confirmOn("a");
         changeRepliesOfD(Reply.Builder::clearProof);
 

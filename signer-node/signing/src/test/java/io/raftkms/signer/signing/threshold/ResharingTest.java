@@ -432,18 +432,6 @@ class ResharingTest {
     }
 
     @Test
-    void namesAMemberOfAnOlderVersion() {
-        members.network = (from, to, call, deliver) -> deliver.get()
-                .thenApply(reply -> to.equals("c")
-                        ? reply.toBuilder()
-                                .setHolding(reply.getHolding().toBuilder().clearReceivingKey())
-                                .build()
-                        : reply);
-
-        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("c runs an older release");
-    }
-
-    @Test
     void newcomerThatReplaysALoweredMarkNeedsNoConsentToTheLowering() throws Exception {
         Holder d = members.get("d");
         d.restartWith(List.of());

@@ -47,18 +47,12 @@ version() { raftkms version | sed -n 1p; }
 
 status() { raftkms cluster status -c "$home/$config" "$@"; }
 
-# Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`. An older raftkms has no line about
-# health, so its first line is used: that line names the state of a chain only if the cluster itself is healthy.
+# Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`, or its error.
 health() {
-  awk 'NR == 1 { first = $0 } NR == 3 && /^(NOT )?HEALTHY/ { own = $0 }
-    END {
-      if (own != "") print (own ~ /^HEALTHY/ ? "HEALTHY" : own)
-      else if (first ~ /^READY$|^NOT READY: (key of chain [^ ]+ is (paused|sealed|not enrolled):|every vote of )/) print "HEALTHY"
-      else print first
-    }'
+  awk 'NR == 1 { line = $0 } NR == 3 && /^(NOT )?HEALTHY/ { line = $0 } END { print (line ~ /^HEALTHY/ ? "HEALTHY" : line) }'
 }
 
-# The text only gives the cause, or decides for an older raftkms that lacks --health.
+# The text only gives the cause.
 own_health() {
   if status --health >/dev/null 2>&1; then echo HEALTHY; else { status 2>&1 || true; } | health; fi
 }
@@ -162,7 +156,6 @@ place() { # FINGERPRINT
 
 start() {
   launch 300 enable --now
-  [ "$name" != :relay ] || await_relay
 }
 
 # Prints the first line of `cluster status`.
@@ -195,14 +188,6 @@ init_relay() { # RELAY OPTIONS
 }
 
 admit_relay() { quietly raftkms cluster relay admit "$1" --fingerprint "$2" -c "$home/$config"; } # RELAY FINGERPRINT
-
-# A relay checks its files at startup, and exits if they are wrong. With the unit of an older release, systemctl does not wait for that.
-await_relay() {
-  local run
-  run=$(invocation)
-  sleep 3
-  { running && [ "$(invocation)" = "$run" ]; } || fail_with_log "$unit has exited."
-}
 
 invocation() { systemctl show -p InvocationID --value "$unit"; }
 
@@ -303,10 +288,9 @@ install_dependencies() { # DEB
   DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 quietly apt-get satisfy -y --no-remove --no-install-recommends "$needed"
 }
 
-# Older tarballs lack the file. The copy has a different name from the package's file, which a purge deletes.
+# The copy has a different name from the package's file, which a purge deletes.
 exclude_from_needrestart() {
-  local file=/opt/raftkms/deploy/needrestart/raftkms.conf
-  [ ! -f "$file" ] || install -D -m 644 "$file" /etc/needrestart/conf.d/raftkms-tarball.conf
+  install -D -m 644 /opt/raftkms/deploy/needrestart/raftkms.conf /etc/needrestart/conf.d/raftkms-tarball.conf
 }
 
 # From here on the service runs an outdated program until it is restarted.
@@ -344,13 +328,11 @@ update_relay() {
   if running; then
     said=$("$(program)" relay update -c "$home/$config" 2>&1 </dev/null 9>&-) || code=$?
     [ "$code" -ne 0 ] || return 0
-    # Exit code 2 means that the installed version lacks the command.
-    if running && [[ $code -ne 2 && $said != *"$needs_restart"* ]]; then
+    if running && [[ $said != *"$needs_restart"* ]]; then
       fail "The package is installed, but the update of the relay failed. The relay was not restarted."$'\n'"$said"
     fi
   fi
   launch 300 restart
-  await_relay
   echo "$(uname -n): the relay could not be updated in place, so it was restarted" >&2 || true
 }
 

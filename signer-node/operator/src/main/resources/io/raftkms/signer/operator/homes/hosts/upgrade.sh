@@ -4,7 +4,7 @@
 # Install a .deb or .tar.gz of raftkms on the hosts in hosts.txt, and restart raftkms on one host at a time: first the followers,
 # then the leader. Before and after each member's restart, the script waits until the cluster is HEALTHY,
 # no member is behind, and there is no WARNING about a member's key.
-# The relays come last. They keep serving during `raftkms relay update`, and are restarted only where that command is unavailable.
+# The relays come last. They keep serving during `raftkms relay update`, and are restarted only where that command advises it.
 # A halted, paused or prepared chain does not block the upgrade.
 # If the cluster needs a member for every signature, as with 2 of 2 shares, the script warns you and still restarts that member.
 # The script does not change any home directory. After an interruption, run the same command again.
@@ -68,20 +68,8 @@ examine_keys() { # a member that may be unreachable
   done
 }
 
-# The same for an older raftkms, which says this only in sentences.
-examine_sentences() { # a member that may be unreachable
-  trouble=$(head -n 1 <<<"$status")
-  [ "$trouble" = HEALTHY ] || return 0
-  trouble=$(grep -E '^WARNING: member .*(cannot sign|no key)' <<<"$status" | grep -Ev "^WARNING: member $1[ :]" | sed -n 1p) || true
-  [[ -z $1 || $status != *'answer and fit: too few'* ]] || trouble=
-}
-
-is_older() { [ -z "$(value key_gaps too_few_shares)" ]; }
-
 # Prints the members that signing needs: needed_now or needed_always.
-needed() { # FIELD WORDS-OF-AN-OLDER-RAFTKMS
-  if is_older; then sed -n "s/^  $2.*: //p" <<<"$status"; else value tolerance "$1" | sed 's/ /, /g'; fi
-}
+needed() { value tolerance "$1" | sed 's/ /, /g'; } # FIELD
 
 # Sets trouble to the reason why a restart is unsafe. A member under load is often one entry behind, so it is enough that each member
 # was seen with BEHIND 0 during this wait.
@@ -89,7 +77,7 @@ examine() { # a member that may be unreachable
   local name role row
   trouble='no member answers as the leader'
   ask_leader || return 0
-  if is_older; then examine_sentences "$1"; else examine_keys "$1"; fi
+  examine_keys "$1"
   [ -z "$trouble" ] || return 0
   while read -r name role row; do
     [[ $name != relay:* && $name != "$1" ]] || continue
@@ -102,7 +90,7 @@ examine() { # a member that may be unreachable
       [[ -n $trouble && $role != no ]] || trouble="member $name is unreachable or behind: $name $role $row"
     fi
   done < <(table)
-  if [[ -z $trouble && -z $1 && -n $(needed needed_now 'needed until') ]]; then
+  if [[ -z $trouble && -z $1 && -n $(needed needed_now) ]]; then
     trouble=$(sed -n 's/^tolerance: //p' <<<"$status" | grep . || echo 'no member may fail')
   fi
   for name in "${members[@]}"; do
@@ -147,7 +135,7 @@ upgrade() { # HOST NAME TITLE
 }
 
 await_cluster "$first"
-needed=$(needed needed_always 'needed always')
+needed=$(needed needed_always)
 if [[ -n $needed && ${#members[@]} -ge 3 ]]; then
   say "The cluster has no spare key or share, so signing pauses during the restart of: $needed."
 fi

@@ -1,0 +1,139 @@
+package io.raftkms.consensus.ratis;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RepeatedFailures;
+import io.raftkms.consensus.message.UpgradeFloor;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import javax.net.ssl.SSLSession;
+import org.apache.ratis.thirdparty.com.google.common.collect.MapMaker;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this member from following a leader below the {@link UpgradeFloor}. {@link AppendStreams} checks followers.
+ *
+ * <p>This version marks its calls with a header. The Raft calls of 0.3.1 look like those of 0.3.0, so a caller without the
+ * header is asked for its version on its peer port. The answer holds for one connection, which ends with the caller's
+ * process.
+ *
+ * <table>
+ *   <caption>Calls without the header</caption>
+ *   <tr><td>entries, heartbeats and snapshots<td>wait for the answer, and are refused without one
+ *   <tr><td>the probe of a connection<td>starts the question, so that a later failover does not wait for it
+ *   <tr><td>elections, whose calls Ratis makes without the header in every version<td>never wait, and are refused once
+ *       the caller is known to be below the floor
+ * </table>
+ */
+@NullMarked
+public final class LeaderVersionCheck implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderVersionCheck.class);
+
+    private static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("raftkms-upgrade-floor", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private static final Optional<Status> UNKNOWN = Optional.of(Status.FAILED_PRECONDITION.withDescription(
+            "the follower cannot ask for the leader's version on the leader's peer port"));
+
+    private final Function<MemberId, CompletableFuture<byte[]>> askFacts;
+    private final RepeatedFailures refusals = new RepeatedFailures();
+
+    /** By the identity of a connection's session. A future fails if the caller has not answered. */
+    private final Map<SSLSession, CompletableFuture<Optional<Status>>> verdicts =
+            new MapMaker().weakKeys().makeMap();
+
+    /** @param askFacts asks a member for its facts, which are JSON with the field {@code version}; must have a deadline */
+    LeaderVersionCheck(Function<MemberId, CompletableFuture<byte[]>> askFacts) {
+        this.askFacts = askFacts;
+    }
+
+    /** The headers for a call to another member's Raft port. */
+    public static Metadata headers() {
+        Metadata headers = new Metadata();
+        headers.put(HEADER, UpgradeFloor.VERSION);
+        return headers;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (headers.containsKey(HEADER)) {
+            return next.startCall(call, headers);
+        }
+        SSLSession connection = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        CompletableFuture<Optional<Status>> verdict = RaftGate.OneAtATimeInterceptor.ELECTIONS.contains(
+                        call.getMethodDescriptor().getFullMethodName())
+                ? knownVerdict(connection)
+                : awaitedVerdict(connection, CallerInterceptor.CALLER.get());
+        RaftGate.MessageCheck check = new RaftGate.MessageCheck() {
+            @Override
+            Optional<Status> refusal(Object message) {
+                return verdict.getNow(UNKNOWN);
+            }
+        };
+        return check.interceptCall(new WaitingCall<>(call, verdict), headers, next);
+    }
+
+    private CompletableFuture<Optional<Status>> knownVerdict(SSLSession connection) {
+        CompletableFuture<Optional<Status>> asked = verdicts.get(connection);
+        return asked != null && asked.isDone() && !asked.isCompletedExceptionally()
+                ? asked
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    private CompletableFuture<Optional<Status>> awaitedVerdict(SSLSession connection, MemberId caller) {
+        return verdicts.compute(
+                        connection,
+                        (same, asked) -> asked == null || asked.isCompletedExceptionally() ? ask(caller) : asked)
+                .exceptionally(noAnswer -> UNKNOWN);
+    }
+
+    private CompletableFuture<Optional<Status>> ask(MemberId caller) {
+        return askFacts.apply(caller).thenApply(facts -> {
+            Optional<String> refusal = UpgradeFloor.check("member " + caller.name(), versionIn(facts));
+            if (refusal.isEmpty()) {
+                refusals.end(caller);
+            } else if (refusals.isNew(caller, refusal.get())) {
+                LOG.warn("{}", refusal.get());
+            }
+            return refusal.map(Status.FAILED_PRECONDITION::withDescription);
+        });
+    }
+
+    private static String versionIn(byte[] facts) {
+        try {
+            return JSON.readTree(facts).path("version").asText();
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    /** gRPC delivers no message before it is requested, so no thread has to wait. */
+    private static final class WaitingCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private final CompletableFuture<?> verdict;
+
+        WaitingCall(ServerCall<Q, R> call, CompletableFuture<?> verdict) {
+            super(call);
+            this.verdict = verdict;
+        }
+
+        @Override
+        public void request(int messages) {
+            CompletableFuture<Void> unused = verdict.thenRun(() -> super.request(messages));
+        }
+    }
+}
