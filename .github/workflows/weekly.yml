@@ -43,8 +43,7 @@ jobs:
           - chaos-tests/suites/histories --count 4 --parallel 2
           - chaos-tests/suites/histories --known
           - chaos-tests/suites/members
-          - chaos-tests/suites/upgrade 77a7b06 cc39f369 1ccd64fe f6ddb51c 443738d8 03794dfc 874eb6f6
-          - .ci/release --portable 0.3.1 && chaos-tests/suites/upgrade --package target/release/0.3.1 fd995582
+          - .ci/release --portable 0.3.1 && chaos-tests/suites/upgrade --package target/release/0.3.1 6b1661ffa
           # Nodes and chains
           - RAFTKMS_THRESHOLD=2 chaos-tests/suites/interop
           - chaos-tests/suites/conformance

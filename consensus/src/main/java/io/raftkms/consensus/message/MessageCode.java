@@ -521,7 +521,7 @@ public enum MessageCode implements ProblemCode {
             1714,
             ExitCode.WRONG_PLACE,
             "This relay can only be restarted",
-            "The relay cannot hand over to a new process. It runs an older release, or its container, unit or"
+            "The relay cannot hand over to a new process. Its container, unit or"
                     + " service manager is not known to follow a new process. Nothing has changed.",
             "Restart the relay: `systemctl restart raftkms-relay`, or replace its container. Its nodes get no"
                     + " signatures during the restart. If you have copied the unit, copy the current unit first."),
@@ -590,15 +590,16 @@ public enum MessageCode implements ProblemCode {
             1502,
             ExitCode.WRONG_PLACE,
             "This member is not the leader",
-            "Commands that lower a high-water mark or unseal a key must run on the leader's host. If the leader has"
-                    + " an older version of raftkms, you must run all commands on its host.",
+            "Commands that lower a high-water mark or unseal a key must run on the leader's host.",
             "Run the printed command on the leader's host."),
     MEMBER_TOO_OLD(
             1503,
             ExitCode.WRONG_PLACE,
             "Member runs an older release",
-            "This member or the leader runs a version that does not support this command. Nothing was changed.",
-            "Upgrade and restart every member, then run the command again."),
+            "The member does not support this command, or is older than " + UpgradeFloor.VERSION
+                    + ". Nothing was changed.",
+            "Upgrade and restart every member, then run the command again. A running cluster upgrades only from "
+                    + UpgradeFloor.VERSION + " or newer: see docs/maintain.md#upgrade."),
     NO_LEADER(
             3201,
             ExitCode.NO_LEADER,

@@ -227,7 +227,7 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<RemoveMemberRequest, GroupReport> REMOVE_MEMBER =
             command("/v1/group/remove", RemoveMemberRequest.class, GroupReport.class, ForwardedBy.ANY_MEMBER);
 
-    /** Asks whether the keys could do without a member, and changes nothing. An older release lacks this route. */
+    /** Asks whether the keys could do without a member, and changes nothing. */
     public static final AdminRoute<RemoveMemberRequest, GroupReport> CHECK_REMOVAL =
             command("/v1/group/check-removal", RemoveMemberRequest.class, GroupReport.class, ForwardedBy.ANY_MEMBER);
 

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.console;
 
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.signer.home.OwnProgram;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -27,7 +28,7 @@ public final class VersionCommand implements Callable<Integer> {
 
     public static String number() {
         return Optional.ofNullable(VersionCommand.class.getPackage().getImplementationVersion())
-                .orElse("development");
+                .orElse(UpgradeFloor.VERSION + "-development");
     }
 
     @Override

@@ -137,7 +137,7 @@ public final class RelayInitCommand extends BaseCommand {
                 "Relay " + moved.name() + (moved.caChanged() && moved.dryRun() ? " would move to" : " now belongs to")
                         + " cluster " + clusterId + ".");
         if (!moved.dryRun()) {
-            out.println("A running relay follows by itself. Restart it only if it runs an older release.");
+            out.println("A running relay follows by itself.");
             out.println("If the recovery did not list this relay's key, and a chain of the cluster names the relay,"
                     + " run on a member: " + moved.admit());
         }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * Serves {@link AdminRoute#PLAN}. The asked member plans, so the operator's RPC addresses have to be reachable only from
- * its host, and the leader may run an older release.
+ * its host.
  */
 public final class PlanCommands implements RouteGroup {
     private final ClusterMember member;

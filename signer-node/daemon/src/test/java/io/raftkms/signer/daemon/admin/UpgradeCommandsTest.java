@@ -47,7 +47,7 @@ class UpgradeCommandsTest {
 
     @Test
     void refusedWhileAMemberDoesNotAnswerOrDoesNotTell() {
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFactsBuilder("old").build()));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFactsBuilder("1").build()));
         member.answerStatus(FakeMember.C, new byte[] {'?'});
 
         assertThatThrownBy(commands(NEW).finalizeUpgrade(new UpgradeRequest())::join)

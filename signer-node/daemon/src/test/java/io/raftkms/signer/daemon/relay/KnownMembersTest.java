@@ -19,7 +19,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RelayState;
-import io.raftkms.signer.admin.report.OlderRelays;
+import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.ToRelay;
@@ -391,7 +391,7 @@ class KnownMembersTest {
         }
         assertThat(order()).startsWith("b", "a");
 
-        for (int second = 300; second < KnownMembers.ROUND_TRIPS; second++) {
+        for (int second = 300; second < MemberContact.ROUND_TRIPS; second++) {
             answer("b", 40, said(true, 1, THREE, KEY));
         }
         assertThat(order()).startsWith("a", "b");
@@ -461,21 +461,6 @@ class KnownMembersTest {
                 said(true, 1, THREE, new RelayKey("chain-1", KEY.publicKey(), true, "it is paused", "paused", null)));
         assertThat(notReady()).contains("it is paused [paused]");
         assertThat(members.whyNoCluster()).isEmpty();
-    }
-
-    @Test
-    void readsWhyAKeyIsStoppedFromTheSentenceOfAnOlderMember() throws IOException {
-        start("", "a:1");
-        answer(
-                "a",
-                1,
-                said(
-                        true,
-                        1,
-                        THREE,
-                        new RelayKey("chain-1", KEY.publicKey(), false, "key of chain chain-1 is sealed", null, null)));
-
-        assertThat(notReady()).contains("key of chain chain-1 is sealed [sealed]");
     }
 
     @Test
@@ -554,18 +539,6 @@ class KnownMembersTest {
         assertThat(members.publicKey("chain-1", NODE)).isPresent();
     }
 
-    @Test
-    void passesRawBytesOnToMembersThatNameNoNetwork() throws IOException {
-        List<Map<String, Network>> wanted = new ArrayList<>();
-        start("", "a:1");
-        members.onNetworkChange(wanted::add);
-
-        answer("a", 1, said(true, 1, THREE, KEY));
-        answer("a", 1, said(true, 1, THREE, KEY));
-
-        assertThat(wanted).containsExactly(Map.of("chain-1", Network.ofRawBytes()));
-    }
-
     private static RelayKey on(String network) {
         return new RelayKey("chain-1", KEY.publicKey(), true, null, null, network);
     }
@@ -602,7 +575,8 @@ class KnownMembersTest {
                 now::get);
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
-        members.start(from -> OlderRelays.report("1", List.of(), List.of()), () -> {}, List.of(), learnt::add);
+        members.start(
+                from -> FromRelay.current("1", List.of(), List.of(), null, null), () -> {}, List.of(), learnt::add);
         timer.tick();
     }
 

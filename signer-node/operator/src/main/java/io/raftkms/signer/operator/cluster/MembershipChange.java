@@ -123,8 +123,7 @@ public final class MembershipChange {
                 new RemoveMemberRequest(old, signs(goal, joiner) ? name : null, goal.allowNoSpare());
         if (!signs(goal, joiner)) {
             // A refusal of the removal itself would come only after the new member was added.
-            RemovalCheck leader = request -> onLeader(goal, AdminRoute.CHECK_REMOVAL, request);
-            leader.require(removal, before);
+            onLeader(goal, AdminRoute.CHECK_REMOVAL, removal);
         }
         GroupReport added = onLeader(goal, AdminRoute.ADD_MEMBER, joiner.request(goal.listener()));
         GroupReport report = removeOld(goal, removal, joiner).after(added);

@@ -58,7 +58,7 @@ final class RelayChecks {
         Optional<RelayTroubles> running = state.map(said ->
                 new RelayTroubles(relay, handshakes.own(), SavedChains.of(relay).read(), said));
         List<Finding> members =
-                members(handshakes, running.map(RelayTroubles::members).orElse(List.of()));
+                members(handshakes, state.map(RelayState::members).orElse(List.of()));
         findings.addAll(members);
         boolean explained = members.stream().anyMatch(member -> member.level() == FindingLevel.FAIL);
         running.ifPresent(troubles -> findings.addAll(process(troubles, explained)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -106,7 +107,7 @@ class RelayCommandsTest {
     }
 
     private void start(String home) throws Exception {
-        RelayProcess.start(read(home), "test", Clock.systemUTC(), new SecureRandom())
+        RelayProcess.start(read(home), UpgradeFloor.VERSION, Clock.systemUTC(), new SecureRandom())
                 .close();
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.storage.DurableFiles;
@@ -416,7 +417,7 @@ class ChainMovesTest {
         for (String name : names) {
             successors.add(RunningMember.start(
                     configuration("new/" + name),
-                    "test",
+                    UpgradeFloor.VERSION,
                     (fault, detail, cause) -> {},
                     Clock.systemUTC(),
                     new SecureRandom(),

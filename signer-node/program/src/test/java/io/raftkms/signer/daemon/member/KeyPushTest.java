@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -286,7 +287,7 @@ class KeyPushTest {
         Configuration configuration = scene.configuration("d");
         joined.add(RunningMember.start(
                 configuration,
-                "test",
+                UpgradeFloor.VERSION,
                 (fault, detail, cause) -> {},
                 Clock.systemUTC(),
                 random,

@@ -77,7 +77,6 @@ class ReasonAdviceTest {
                     RAW_BYTES_TOO_EARLY,
                     ABOVE_OLD_MARK,
                     KEY_CANNOT_SIGN,
-                    LEADER_TOO_OLD,
                     RELAY_REVOKED,
                     RELAY_PORT_IN_USE,
                     RELAY_MISCONFIGURED,

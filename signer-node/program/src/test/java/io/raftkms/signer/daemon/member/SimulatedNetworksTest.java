@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -217,7 +218,7 @@ class SimulatedNetworksTest {
         Files.writeString(file, Files.readString(file).replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:0\"\n"));
         return RelayProcess.start(
                 ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration(),
-                "test",
+                UpgradeFloor.VERSION,
                 Clock.systemUTC(),
                 random);
     }

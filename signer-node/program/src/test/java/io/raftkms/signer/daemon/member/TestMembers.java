@@ -9,6 +9,7 @@ import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.KeyType;
@@ -131,7 +132,7 @@ final class TestMembers implements AutoCloseable {
                     name,
                     RunningMember.start(
                             configuration(name),
-                            "test",
+                            UpgradeFloor.VERSION,
                             (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                             Clock.systemUTC(),
                             random,

@@ -209,7 +209,7 @@ public final class LeaderSigning {
 
     /**
      * Checks the request against the chain's network. The link has also checked this, but with the setting of its own
-     * member or relay, which may run an older release.
+     * member or relay, which may be outdated.
      */
     private Optional<Reason> whyNotOfNetwork(SigningRequest asked) {
         String chain = asked.key().chainId();

@@ -20,10 +20,8 @@ import java.util.stream.Stream;
  * it.
  *
  * <p>Two rules apply to every row. First, the sentence contains no advice, because it is sent to the validator node's
- * log and to older members that extract commands from it. Second, advice never sets the mark at or above the height
+ * log. Second, advice never sets the mark at or above the height
  * that the node requests, because the chain may be waiting for this validator at that height.
- *
- * <p>{@link OlderReasons} recognizes a sentence by its first words, so keep them when you reword it.
  */
 public enum ReasonCode {
     // Refusals by the double-sign rule. The argument of each sentence is the chain id.
@@ -116,10 +114,6 @@ public enum ReasonCode {
             "the key cannot sign this kind or size of message",
             "%s",
             s -> Advice.of("move the key to a provider that can sign these messages (docs/keys.md)")),
-    LEADER_TOO_OLD(
-            "the leader runs a release that cannot sign raw bytes",
-            "the leader, %s, runs an older release, which does not sign raw bytes",
-            s -> Advice.of("upgrade all members")),
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
@@ -274,9 +268,7 @@ public enum ReasonCode {
     STOPPED("the link was stopped", "this member is shutting down", ReasonCode::anotherTakesOver),
 
     DEFECT("an internal error occurred in raftkms", "unexpected failure: %s", ReasonCode::reportDefect),
-    /**
-     * A code from a newer release, or a sentence from an older release that {@link OlderReasons} does not recognize.
-     */
+    /** A code from a newer release. */
     UNKNOWN(
             "another member runs a different raftkms version and sent an error that this version"
                     + " does not recognize",

@@ -54,8 +54,6 @@ class ReasonCodeTest {
                         refusal == RefusalReason.NOT_ENROLLED
                                 ? ": asked 500/0/prevote"
                                 : ": asked 500/0/prevote, last height 20");
-        // An older member passes on only the sentence.
-        assertThat(OlderReasons.read(reason.sentence())).isEqualTo(reason);
     }
 
     @ParameterizedTest
