@@ -27,6 +27,21 @@ public record SocketAddressText(String host, int port) {
         return port > 65535 || isMistyped(host) ? Optional.empty() : Optional.of(new SocketAddressText(host, port));
     }
 
+    /** Like {@link #parse}, but takes any host. For addresses that were checked when a member stored or sent them. */
+    public static Optional<SocketAddressText> split(String text) {
+        int colon = text == null ? -1 : text.lastIndexOf(':');
+        if (colon <= 0 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
+            return Optional.empty();
+        }
+        String host = text.substring(0, colon).replaceFirst("^\\[(.*)]$", "$1");
+        return Optional.of(new SocketAddressText(host, Integer.parseInt(text.substring(colon + 1))));
+    }
+
+    /** Returns {@code host:port}, as gRPC and Ratis expect it. */
+    public static String join(String host, int port) {
+        return bracketed(host) + ":" + port;
+    }
+
     /**
      * Whether a host looks like an IP address but is not valid. Such a host would be looked up as a name and never
      * found. Short forms are accepted only for loopback, as in 127.1; any other short form is assumed to be missing a
@@ -74,11 +89,11 @@ public record SocketAddressText(String host, int port) {
 
     @Override
     public String toString() {
-        return bracketed(host) + ":" + port;
+        return join(host, port);
     }
 
     /** The host as it is written before a port: an IPv6 address is put in brackets. */
     public static String bracketed(String host) {
-        return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+        return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 }

@@ -7,7 +7,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.CallerInterceptor;
 import io.raftkms.consensus.ratis.PeerMethods;
@@ -145,7 +145,7 @@ public final class PeerClients implements AutoCloseable {
 
     private void open(MemberSettings.Member member) throws SSLException {
         if (!member.id().equals(self)) {
-            HostPort port = new HostPort(member.host(), member.peerPort());
+            SocketAddressText port = new SocketAddressText(member.host(), member.peerPort());
             channels.put(
                     member.id(),
                     new PeerChannel(member.id().toString(), port, tls.forChannelTo(member.id()), executor, timer)
@@ -222,7 +222,7 @@ public final class PeerClients implements AutoCloseable {
             return CompletableFuture.failedFuture(new PeerCallException("this member is silent for a drill", null));
         }
         try {
-            HostPort port = new HostPort(to.host(), to.peerPort());
+            SocketAddressText port = new SocketAddressText(to.host(), to.peerPort());
             PeerChannel own =
                     new PeerChannel(to.id().toString(), port, tls.forChannelTo(to.id(), fingerprint), executor, timer);
             return own.call(PeerMethods.STATUS, request, deadline).whenComplete((reply, failure) -> own.end());
@@ -305,8 +305,13 @@ public final class PeerClients implements AutoCloseable {
         private volatile Optional<ConnectionGuard> guard = Optional.empty();
 
         /** @param whom the name of the remote end, for error messages */
-        PeerChannel(String whom, HostPort port, SslContext tls, Executor executor, ScheduledExecutorService timer) {
-            this(whom, NettyChannelBuilder.forTarget(HostPort.of(port.host(), port.port())), tls, executor, timer);
+        PeerChannel(
+                String whom,
+                SocketAddressText port,
+                SslContext tls,
+                Executor executor,
+                ScheduledExecutorService timer) {
+            this(whom, NettyChannelBuilder.forTarget(port.toString()), tls, executor, timer);
         }
 
         /** @param target has the address, and may have its own threads */

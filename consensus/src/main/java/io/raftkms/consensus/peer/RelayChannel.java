@@ -1,7 +1,7 @@
 package io.raftkms.consensus.peer;
 
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.PeerMethods;
@@ -42,8 +42,8 @@ public interface RelayChannel extends AutoCloseable {
      * @param executor completes the futures of replies, except those with a signature
      * @param timer schedules reconnection attempts
      */
-    static RelayChannel open(HostPort port, RelayTls tls, Executor executor, ScheduledExecutorService timer) {
-        String address = HostPort.of(port.host(), port.port());
+    static RelayChannel open(SocketAddressText port, RelayTls tls, Executor executor, ScheduledExecutorService timer) {
+        String address = port.toString();
         EventLoopGroup thread;
         try {
             thread = NettyUtils.newEventLoopGroup("member", 1, true);

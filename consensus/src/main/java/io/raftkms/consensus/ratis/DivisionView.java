@@ -7,7 +7,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.hello.MembershipRole;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -168,7 +168,7 @@ public final class DivisionView {
 
     private String address(RaftPeer peer, RaftPeerRole role) {
         MemberSettings.Member now = member(peer, role);
-        return HostPort.of(now.host(), now.raftPort());
+        return SocketAddressText.join(now.host(), now.raftPort());
     }
 
     /** Returns the member as recorded in the log, or as configured if the log does not contain it. */

@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -134,17 +134,18 @@ public final class GroupLayout {
     private static RaftPeer peer(MemberSettings.Member member, boolean listener) {
         return RaftPeer.newBuilder()
                 .setId(peerId(member.id()))
-                .setAddress(HostPort.of(member.host(), member.raftPort()))
-                .setClientAddress(HostPort.of(member.host(), member.peerPort()))
+                .setAddress(SocketAddressText.join(member.host(), member.raftPort()))
+                .setClientAddress(SocketAddressText.join(member.host(), member.peerPort()))
                 .setStartupRole(listener ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER)
                 .build();
     }
 
     public static MemberSettings.Member member(RaftPeer peer, boolean listener) {
-        HostPort raft = HostPort.parse(peer.getAddress())
+        SocketAddressText raft = SocketAddressText.split(peer.getAddress())
                 .orElseThrow(() -> new IllegalStateException("no address in " + peer.getDetails()));
-        int peerPort =
-                HostPort.parse(peer.getClientAddress()).map(HostPort::port).orElse(raft.port() + 1);
+        int peerPort = SocketAddressText.split(peer.getClientAddress())
+                .map(SocketAddressText::port)
+                .orElse(raft.port() + 1);
         return new MemberSettings.Member(memberId(peer.getId()), raft.host(), raft.port(), peerPort, listener);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.names.HostNames;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -64,7 +64,7 @@ public final class MemberNames extends NameResolverProvider {
      */
     static final class MemberNameResolver extends NameResolver {
         private final String authority;
-        private final HostPort target;
+        private final SocketAddressText target;
         private final HostNames names;
         private final Args args;
         private Listener2 listener;
@@ -73,7 +73,7 @@ public final class MemberNames extends NameResolverProvider {
         /** @param authority host and port from the channel's target */
         MemberNameResolver(String authority, HostNames names, Args args) {
             this.authority = authority;
-            this.target = HostPort.parse(authority)
+            this.target = SocketAddressText.split(authority)
                     .orElseThrow(() -> new IllegalArgumentException("expected host:port, not " + authority));
             this.names = names;
             this.args = args;

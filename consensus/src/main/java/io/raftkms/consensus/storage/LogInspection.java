@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.UnknownEntryException;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.LogScan.SegmentScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,7 +146,7 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
      *
      * @param peerPort the address of its peer port; if the membership does not contain it, the port after the Raft port
      */
-    public record Known(MemberId id, HostPort raftPort, HostPort peerPort) {}
+    public record Known(MemberId id, SocketAddressText raftPort, SocketAddressText peerPort) {}
 
     /**
      * The members of the newest membership, including listeners; during a change, also the members of the previous
@@ -211,16 +211,17 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
     }
 
     private static Optional<Known> known(RaftPeerProto peer) {
-        Optional<HostPort> raft = HostPort.parse(peer.getAddress());
+        Optional<SocketAddressText> raft = SocketAddressText.split(peer.getAddress());
         if (raft.isEmpty()) {
             return Optional.empty();
         }
-        HostPort next = new HostPort(raft.get().host(), raft.get().port() + 1);
+        SocketAddressText next =
+                new SocketAddressText(raft.get().host(), raft.get().port() + 1);
         try {
             return Optional.of(new Known(
                     MemberId.parse(peer.getId().toStringUtf8()),
                     raft.get(),
-                    HostPort.parse(peer.getClientAddress()).orElse(next)));
+                    SocketAddressText.split(peer.getClientAddress()).orElse(next)));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

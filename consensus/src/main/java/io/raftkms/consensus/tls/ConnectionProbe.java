@@ -4,7 +4,7 @@ import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.names.HostConnection;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -266,7 +266,7 @@ public final class ConnectionProbe {
                 .map(shown -> new Seen(ConnectionStage.OTHER_MEMBER, shown.name()));
     }
 
-    private static ConnectionStage withTinyPacket(HostPort address, Duration limit) throws IOException {
+    private static ConnectionStage withTinyPacket(SocketAddressText address, Duration limit) throws IOException {
         Socket socket = HostConnection.open(address.host(), address.port(), limit);
         try (socket) {
             socket.setSoTimeout(Math.toIntExact(limit.toMillis()));

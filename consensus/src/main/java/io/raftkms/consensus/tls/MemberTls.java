@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostConnection;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
@@ -193,7 +193,8 @@ public final class MemberTls implements MemberCertificates {
     /** Performs a full handshake, never a resumed one, and closes the connection afterward. */
     @Override
     public CertificateFacts handshakeWith(MemberSettings.Member member, Duration limit) throws IOException {
-        return handshake(keys, trusting(member.id()::equals), new HostPort(member.host(), member.peerPort()), limit);
+        return handshake(
+                keys, trusting(member.id()::equals), new SocketAddressText(member.host(), member.peerPort()), limit);
     }
 
     /**
@@ -201,14 +202,14 @@ public final class MemberTls implements MemberCertificates {
      *
      * @throws IOException if the port cannot be reached, or one of the two rejects the other's certificate
      */
-    public MemberId identify(HostPort peerPort, Duration limit) throws IOException {
+    public MemberId identify(SocketAddressText peerPort, Duration limit) throws IOException {
         List<MemberId> shown = new ArrayList<>();
         handshake(keys, trusting(shown::add), peerPort, limit);
         return shown.get(0);
     }
 
     /** @param keys null to present no certificate */
-    static CertificateFacts handshake(KeyManager keys, TrustManager trust, HostPort peer, Duration limit)
+    static CertificateFacts handshake(KeyManager keys, TrustManager trust, SocketAddressText peer, Duration limit)
             throws IOException {
         try (Socket connection = HostConnection.open(peer.host(), peer.port(), limit);
                 SSLSocket socket = client(keys, trust, connection, peer, limit)) {
@@ -223,7 +224,8 @@ public final class MemberTls implements MemberCertificates {
     }
 
     /** Prepares TLS on a connection, as a channel would use it. */
-    static SSLSocket client(KeyManager keys, TrustManager trust, Socket connection, HostPort peer, Duration limit)
+    static SSLSocket client(
+            KeyManager keys, TrustManager trust, Socket connection, SocketAddressText peer, Duration limit)
             throws IOException {
         SSLContext context;
         try {

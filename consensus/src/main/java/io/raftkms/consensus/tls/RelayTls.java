@@ -3,7 +3,7 @@ package io.raftkms.consensus.tls;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.MemberTls.ClusterTrust;
 import io.raftkms.consensus.tls.MemberTls.ReplaceableKey;
@@ -131,12 +131,13 @@ public final class RelayTls {
      *
      * @throws IOException if the member cannot be reached, or one of the two rejects the other's certificate
      */
-    public void handshakeWith(HostPort member, Duration limit) throws IOException {
+    public void handshakeWith(SocketAddressText member, Duration limit) throws IOException {
         MemberTls.handshake(keys, members, member, limit);
     }
 
     /** Like {@link #handshakeWith}, as if the relay did not trust these CAs. */
-    public void handshakeWithout(List<CertificateFacts> ignored, HostPort member, Duration limit) throws IOException {
+    public void handshakeWithout(List<CertificateFacts> ignored, SocketAddressText member, Duration limit)
+            throws IOException {
         TlsMaterial now = material;
         try {
             TlsMaterial fewer = now.trusting(now.authorities().stream()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -147,7 +147,7 @@ class ConnectionProbeTest {
     }
 
     private static MemberPort at(String name, String host, int port) {
-        return new MemberPort(Optional.of(name), new HostPort(host, port), false);
+        return new MemberPort(Optional.of(name), new SocketAddressText(host, port), false);
     }
 
     private static ConnectionStage stage(ConnectionProbe probe) {

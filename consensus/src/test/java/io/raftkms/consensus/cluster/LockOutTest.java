@@ -9,7 +9,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.peer.TrustExchange;
@@ -167,7 +167,7 @@ class LockOutTest extends OwnCluster {
         return call.handle((reply, failure) -> failure == null).join();
     }
 
-    private HostPort peerPort(MemberId member) {
-        return new HostPort("127.0.0.1", cluster.configured(member).peerPort());
+    private SocketAddressText peerPort(MemberId member) {
+        return new SocketAddressText("127.0.0.1", cluster.configured(member).peerPort());
     }
 }

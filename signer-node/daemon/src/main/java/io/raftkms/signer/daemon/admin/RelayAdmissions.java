@@ -4,7 +4,7 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.signer.admin.api.AdmitReport;
@@ -61,7 +61,7 @@ public final class RelayAdmissions implements RouteGroup {
     private RelaysReport report() {
         return new RelaysReport(
                 member.group().votersWithKeys().stream()
-                        .map(one -> HostPort.of(one.host(), one.peerPort()))
+                        .map(one -> SocketAddressText.join(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
                 certificates.authorities().stream()

@@ -3,7 +3,6 @@ package io.raftkms.signer.daemon.authority;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.RelayTls;
@@ -64,7 +63,7 @@ public final class RelaySuccession {
         }
         try {
             for (SocketAddressText member : members.get()) {
-                tls.handshakeWithout(old, new HostPort(member.host(), member.port()), HANDSHAKE);
+                tls.handshakeWithout(old, member, HANDSHAKE);
             }
             return true;
         } catch (IOException notYet) {

@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
@@ -98,7 +97,7 @@ final class MemberTrouble {
     }
 
     private MemberPort port() {
-        return MemberPort.peerAt(new HostPort(address.host(), address.port()));
+        return MemberPort.peerAt(address);
     }
 
     /** Whether the last call has failed or was refused. */

@@ -3,7 +3,6 @@ package io.raftkms.signer.operator.certificate;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.RelayTls;
@@ -87,7 +86,7 @@ public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
         List<String> absent = new ArrayList<>();
         for (SocketAddressText member : members) {
             try {
-                next.handshakeWith(new HostPort(member.host(), member.port()), HANDSHAKE);
+                next.handshakeWith(member, HANDSHAKE);
             } catch (ConnectException | NoRouteToHostException | SocketTimeoutException | UnknownHostException e) {
                 absent.add("the member at " + member);
             } catch (IOException e) {

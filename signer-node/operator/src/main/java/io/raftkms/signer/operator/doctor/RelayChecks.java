@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Verdict;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.tls.RelayTls;
@@ -116,7 +115,7 @@ final class RelayChecks {
     static List<Finding> members(RelayHandshakes handshakes, List<RelayState.Member> ofProcess) {
         Map<String, Finding> byAddress = new LinkedHashMap<>();
         for (ConnectionDiagnosis seen : handshakes.seen()) {
-            HostPort address = seen.to().address();
+            SocketAddressText address = seen.to().address();
             byAddress.put(
                     new SocketAddressText(address.host(), address.port()).toString(),
                     seen.connected()

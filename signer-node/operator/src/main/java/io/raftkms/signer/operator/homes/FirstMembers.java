@@ -1,7 +1,6 @@
 package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.signer.config.ClusterSettings;
@@ -130,9 +129,9 @@ public final class FirstMembers {
                 .map(line -> line.split("  ", 2))
                 .filter(words -> words.length == 2)
                 .forEach(words -> keyFiles.put(words[1], words[0]));
-        List<HostPort> others = cluster.members().stream()
+        List<SocketAddressText> others = cluster.members().stream()
                 .filter(member -> !member.equals(cluster.self()))
-                .map(member -> new HostPort(member.host(), member.peerPort()))
+                .map(member -> new SocketAddressText(member.host(), member.peerPort()))
                 .toList();
         return Invitation.issue(
                 authority, plan(configuration), cluster.self().listener(), others, files, keyFiles, validity);

@@ -1,7 +1,6 @@
 package io.raftkms.signer.operator.init;
 
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.MemberHost;
@@ -91,10 +90,10 @@ public record MemberArgument(
      *
      * @throws IllegalArgumentException saying what is wrong
      */
-    public static HostPort peerAddress(String text) {
+    public static SocketAddressText peerAddress(String text) {
         SocketAddressText address = address(text);
         boolean hasPort = SocketAddressText.parse(text).isPresent();
-        return new HostPort(address.host(), hasPort ? address.port() : DEFAULT_RAFT_PORT + 1);
+        return new SocketAddressText(address.host(), hasPort ? address.port() : DEFAULT_RAFT_PORT + 1);
     }
 
     /** Writes {@code NAME=HOST[:RAFT,PEER]}, without the ports if they are the defaults. */

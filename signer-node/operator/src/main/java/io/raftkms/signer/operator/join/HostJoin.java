@@ -7,7 +7,6 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeCalls;
 import io.raftkms.consensus.ratis.PortBinding;
@@ -139,8 +138,8 @@ public final class HostJoin {
     }
 
     private ClusterSurvey ask(InvitedTls tls) {
-        List<HostPort> contacts = invitation.contacts().stream()
-                .flatMap(contact -> HostPort.parse(contact).stream())
+        List<SocketAddressText> contacts = invitation.contacts().stream()
+                .flatMap(contact -> SocketAddressText.split(contact).stream())
                 .toList();
         try (WelcomeCalls calls = new WelcomeCalls(tls, ANSWER)) {
             Poller.Wait wait = environment.poller().start(ANSWER);
@@ -196,7 +195,7 @@ public final class HostJoin {
         Remedy invite = Remedy.local("cluster invite")
                 .with(MemberArgument.of(invitation.plan(), Optional.of(EVERY_ADDRESS)), "--ca", Placeholder.DIR)
                 .withIf(answered.isPresent() && invitation.listener(), "--listener")
-                .with(answered.map(member -> List.of("--via", HostPort.of(member.host(), member.peerPort())))
+                .with(answered.map(member -> List.of("--via", SocketAddressText.join(member.host(), member.peerPort())))
                         .orElse(List.of()));
         return Advice.of(
                 "check that this is the right host. If it is behind NAT, forward both ports to it. Then join with the"

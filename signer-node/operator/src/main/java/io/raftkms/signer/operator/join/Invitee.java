@@ -1,7 +1,7 @@
 package io.raftkms.signer.operator.join;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.FirstMembers;
@@ -58,9 +58,9 @@ public record Invitee(String member, boolean listener, List<String> via) {
         }
         require(!(listener && argument.witness()), "a witness has a Raft vote, so it cannot be a --listener");
         List<Address> known = KnownAddresses.read(ca, issuer.authority().clusterId());
-        List<HostPort> contacts = via.isEmpty()
+        List<SocketAddressText> contacts = via.isEmpty()
                 ? known.stream()
-                        .map(address -> new HostPort(address.host(), address.peerPort()))
+                        .map(address -> new SocketAddressText(address.host(), address.peerPort()))
                         .toList()
                 : via.stream().map(MemberArgument::peerAddress).toList();
         require(

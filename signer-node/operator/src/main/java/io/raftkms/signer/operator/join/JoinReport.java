@@ -2,7 +2,7 @@ package io.raftkms.signer.operator.join;
 
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.StartLine;
@@ -47,7 +47,7 @@ public record JoinReport(
         return new JoinReport(
                 configuration.home().toString(),
                 cluster.id(),
-                self.id() + "=" + HostPort.of(self.host(), self.raftPort()) + "," + self.peerPort(),
+                self.id() + "=" + SocketAddressText.join(self.host(), self.raftPort()) + "," + self.peerPort(),
                 first,
                 started,
                 started ? null : StartLine.of(configuration.file()),

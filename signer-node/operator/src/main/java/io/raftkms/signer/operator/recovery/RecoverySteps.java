@@ -2,7 +2,7 @@ package io.raftkms.signer.operator.recovery;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.report.OutdatedRelays;
@@ -60,7 +60,7 @@ public record RecoverySteps(
         return RelayMove.command(
                 relay,
                 homes.plan().withKeys().stream()
-                        .map(member -> HostPort.of(member.host(), member.peerPort()))
+                        .map(member -> SocketAddressText.join(member.host(), member.peerPort()))
                         .toList(),
                 List.of(homes.fingerprint()));
     }

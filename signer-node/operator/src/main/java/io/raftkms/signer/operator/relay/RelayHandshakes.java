@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.relay;
 
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -25,7 +24,7 @@ public record RelayHandshakes(RelayIdentity own, List<ConnectionDiagnosis> seen)
     /** Dials all members at the same time, and blocks. */
     public static RelayHandshakes of(RelayConfiguration relay, RelayTls tls) {
         List<CompletableFuture<ConnectionDiagnosis>> probes = RelayStart.membersAtStart(relay).stream()
-                .map(member -> MemberPort.peerAt(new HostPort(member.host(), member.port())))
+                .map(MemberPort::peerAt)
                 .map(port -> tls.probe().start("relay " + tls.identity().name(), port, STEP))
                 .toList();
         return new RelayHandshakes(

@@ -2,7 +2,7 @@ package io.raftkms.signer.operator.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -80,7 +80,7 @@ class RelayChecksTest {
     }
 
     private static ConnectionDiagnosis seen(String host, ConnectionStage stage) {
-        return new ConnectionDiagnosis("relay r", MemberPort.peerAt(new HostPort(host, 1)), stage, "");
+        return new ConnectionDiagnosis("relay r", MemberPort.peerAt(new SocketAddressText(host, 1)), stage, "");
     }
 
     /** The relay also warns of a silent member, which has its own line. */

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.LogInspection;
@@ -192,7 +192,7 @@ class FloorsTest {
     }
 
     private static RecoverySource naming(long lastIndex, MemberId... members) {
-        HostPort port = new HostPort("127.0.0.1", 1);
+        SocketAddressText port = new SocketAddressText("127.0.0.1", 1);
         return new RecoverySource(
                 Path.of("a"),
                 RecoverySource.Kind.DATA_DIRECTORY,

@@ -56,8 +56,8 @@ class OldMemberTest {
                 List.of(),
                 List.of(new io.raftkms.consensus.storage.LogInspection.Known(
                         new io.raftkms.consensus.MemberId("b", "0123456789abcdee"),
-                        new io.raftkms.consensus.names.HostPort("10.0.0.1", 26670),
-                        new io.raftkms.consensus.names.HostPort("10.0.0.1", 26671))),
+                        new io.raftkms.consensus.names.SocketAddressText("10.0.0.1", 26670),
+                        new io.raftkms.consensus.names.SocketAddressText("10.0.0.1", 26671))),
                 List.of(),
                 new VoteTimes(),
                 Set.of(),
