@@ -2,7 +2,7 @@ package io.raftkms.consensus.peer;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.CallerInterceptor;
@@ -35,15 +35,11 @@ public final class WelcomeCalls implements AutoCloseable {
     }
 
     /** The future never fails. */
-    public CompletableFuture<WelcomeOutcome> ask(HostPort peerPort) {
+    public CompletableFuture<WelcomeOutcome> ask(SocketAddressText peerPort) {
         AtomicReference<MemberId> member = new AtomicReference<>();
         try {
-            PeerChannel channel = new PeerChannel(
-                    HostPort.of(peerPort.host(), peerPort.port()),
-                    peerPort,
-                    tls.forChannel(member::set),
-                    Runnable::run,
-                    timer);
+            PeerChannel channel =
+                    new PeerChannel(peerPort.toString(), peerPort, tls.forChannel(member::set), Runnable::run, timer);
             return channel.call(PeerMethods.WELCOME, new byte[0], limit)
                     .whenComplete((bytes, failure) -> channel.end())
                     .<WelcomeOutcome>thenApply(bytes -> new WelcomeOutcome.Reply(member.get(), bytes))

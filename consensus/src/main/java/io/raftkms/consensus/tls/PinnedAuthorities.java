@@ -1,6 +1,6 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -26,7 +26,7 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
      * @throws CertificateException if a pinned CA is not among the presented certificates, or the first certificate is
      *     not a member certificate issued by a pinned CA
      */
-    public static PinnedAuthorities fetch(HostPort member, Set<String> fingerprints, Duration limit)
+    public static PinnedAuthorities fetch(SocketAddressText member, Set<String> fingerprints, Duration limit)
             throws IOException, CertificateException {
         Collector collector = new Collector();
         try {

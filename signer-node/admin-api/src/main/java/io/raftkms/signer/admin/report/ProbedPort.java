@@ -1,6 +1,6 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -38,7 +38,7 @@ public record ProbedPort(
         if (host == null || !host.matches("[\\w.:%-]{1,253}")) {
             return Optional.empty();
         }
-        MemberPort to = new MemberPort(member, new HostPort(host, port), raft);
+        MemberPort to = new MemberPort(member, new SocketAddressText(host, port), raft);
         return Stream.of(ConnectionStage.values())
                 .filter(known -> known.name().equalsIgnoreCase(stage))
                 .findFirst()

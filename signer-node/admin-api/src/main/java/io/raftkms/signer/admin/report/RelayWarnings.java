@@ -3,7 +3,7 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
@@ -48,9 +48,9 @@ final class RelayWarnings {
 
     /** A relay knows only the address. Where several members share a host, the name of this one stays unknown. */
     private static Problem ofConnection(ClusterReport report, String relay, ConnectionDiagnosis seen, Advice examine) {
-        HostPort address = seen.to().address();
+        SocketAddressText address = seen.to().address();
         List<String> there = report.members().stream()
-                .filter(member -> HostPort.parse(member.address())
+                .filter(member -> SocketAddressText.split(member.address())
                         .filter(raft -> raft.host().equals(address.host()))
                         .isPresent())
                 .map(ClusterReport.Member::name)

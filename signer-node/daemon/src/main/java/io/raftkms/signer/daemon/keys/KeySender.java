@@ -9,7 +9,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
@@ -230,7 +230,7 @@ public final class KeySender {
         return new Holder(
                 id.toString(),
                 id.name(),
-                HostPort.of(other.host(), other.peerPort()),
+                SocketAddressText.join(other.host(), other.peerPort()),
                 fingerprint,
                 null,
                 isKnown || id.equals(member.self()),
@@ -243,7 +243,7 @@ public final class KeySender {
 
     private static Holder unreachable(MemberSettings.Member other, String why) {
         MemberId id = other.id();
-        String address = HostPort.of(other.host(), other.peerPort());
+        String address = SocketAddressText.join(other.host(), other.peerPort());
         return new Holder(id.toString(), id.name(), address, null, why, false, false, null, List.of(), null, false);
     }
 

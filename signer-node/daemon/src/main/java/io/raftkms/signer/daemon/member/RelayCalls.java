@@ -8,7 +8,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.UpgradeFloor;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
@@ -170,7 +170,7 @@ final class RelayCalls {
                 mayLead.getAsBoolean(),
                 group.index(),
                 group.votersWithKeys().stream()
-                        .map(one -> HostPort.of(one.host(), one.peerPort()))
+                        .map(one -> SocketAddressText.join(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
                 shownKeys.get().stream()

@@ -9,7 +9,6 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostNames;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.peer.TrustExchange;
@@ -208,7 +207,7 @@ public final class RelayProcess implements AutoCloseable {
                 tls.identity(),
                 RelayStart.savedMembers(configuration, files),
                 recalled,
-                address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
+                address -> RelayChannel.open(address, tls, timer, timer),
                 (from, to) -> tls.probe().start(from, to, PROBE_STEP),
                 timer,
                 System::nanoTime);
@@ -242,10 +241,7 @@ public final class RelayProcess implements AutoCloseable {
                 NodeReads.LEARNING);
         ScheduledExecutorService reading = DaemonThreads.timer("relay-rpc");
         questions = new MemberQuestions(
-                reads,
-                address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, reading, reading),
-                reading,
-                random::nextLong);
+                reads, address -> RelayChannel.open(address, tls, reading, reading), reading, random::nextLong);
     }
 
     /** A chain that has no node here any more leaves the metrics. */

@@ -6,7 +6,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.MemberTls;
@@ -30,8 +30,8 @@ final class NewMemberSearch {
      * @throws CommandException {@code GROUP_NO_ANSWER} if no member of this cluster answers there yet
      */
     static MemberId find(Configuration own, MemberArgument wanted, Clock clock) {
-        HostPort port = new HostPort(wanted.host(), wanted.peerPort());
-        String address = HostPort.of(wanted.host(), wanted.peerPort());
+        SocketAddressText port = new SocketAddressText(wanted.host(), wanted.peerPort());
+        String address = SocketAddressText.join(wanted.host(), wanted.peerPort());
         MemberId found;
         MemberTls tls = tls(own, clock);
         try {

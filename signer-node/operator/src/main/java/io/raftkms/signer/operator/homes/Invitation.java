@@ -2,7 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import java.io.IOException;
@@ -48,7 +48,8 @@ public record Invitation(
         contacts = List.copyOf(contacts);
         files = new TreeMap<>(Map.copyOf(files));
         keyFiles = new TreeMap<>(Map.copyOf(keyFiles));
-        if (!contacts.stream().allMatch(contact -> HostPort.parse(contact).isPresent())
+        if (!contacts.stream()
+                        .allMatch(contact -> SocketAddressText.split(contact).isPresent())
                 || !files.keySet().stream().allMatch(Invitation::staysInHome)
                 || !keyFiles.keySet().stream().allMatch(Invitation::staysInHome)) {
             throw new IllegalArgumentException("it has an invalid address or path");
@@ -66,7 +67,11 @@ public record Invitation(
 
     /** Invites a member that will be added to a running cluster. */
     public static Invitation ofNewMember(
-            AuthorityDirectory ca, MemberPlan plan, boolean listener, List<HostPort> contacts, Duration validity)
+            AuthorityDirectory ca,
+            MemberPlan plan,
+            boolean listener,
+            List<SocketAddressText> contacts,
+            Duration validity)
             throws IOException {
         return issue(ca, plan, listener, contacts, Map.of(), Map.of(), validity);
     }
@@ -76,7 +81,7 @@ public record Invitation(
             AuthorityDirectory ca,
             MemberPlan plan,
             boolean listener,
-            List<HostPort> contacts,
+            List<SocketAddressText> contacts,
             Map<String, byte[]> settings,
             Map<String, String> keyFiles,
             Duration validity)
@@ -97,10 +102,7 @@ public record Invitation(
                 plan.httpPort(),
                 plan.site().orElse(null),
                 listener,
-                contacts.stream()
-                        .map(contact -> HostPort.of(contact.host(), contact.port()))
-                        .distinct()
-                        .toList(),
+                contacts.stream().map(SocketAddressText::toString).distinct().toList(),
                 files,
                 keyFiles);
     }

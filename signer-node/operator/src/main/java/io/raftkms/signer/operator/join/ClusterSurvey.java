@@ -5,7 +5,6 @@ import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeOutcome;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
@@ -45,13 +44,14 @@ final class ClusterSurvey {
     private ClusterSurvey() {}
 
     /** Asks all addresses of a round at the same time. */
-    static ClusterSurvey of(List<HostPort> contacts, Function<HostPort, CompletableFuture<WelcomeOutcome>> call) {
+    static ClusterSurvey of(
+            List<SocketAddressText> contacts, Function<SocketAddressText, CompletableFuture<WelcomeOutcome>> call) {
         ClusterSurvey survey = new ClusterSurvey();
-        Set<HostPort> asked = new HashSet<>();
-        List<HostPort> next = contacts;
+        Set<SocketAddressText> asked = new HashSet<>();
+        List<SocketAddressText> next = contacts;
         for (int round = 0; round < ROUNDS; round++) {
-            Map<HostPort, CompletableFuture<WelcomeOutcome>> calls = new LinkedHashMap<>();
-            for (HostPort address : next) {
+            Map<SocketAddressText, CompletableFuture<WelcomeOutcome>> calls = new LinkedHashMap<>();
+            for (SocketAddressText address : next) {
                 if (asked.size() < MAX_ADDRESSES && asked.add(address)) {
                     calls.put(address, call.apply(address));
                 }
@@ -59,14 +59,14 @@ final class ClusterSurvey {
             calls.forEach((address, outcome) -> survey.record(address, outcome.join()));
             next = survey.answers.values().stream()
                     .flatMap(answer -> answer.members().stream())
-                    .map(member -> new HostPort(member.host(), member.peerPort()))
+                    .map(member -> new SocketAddressText(member.host(), member.peerPort()))
                     .toList();
         }
         return survey;
     }
 
-    private void record(HostPort port, WelcomeOutcome outcome) {
-        String address = HostPort.of(port.host(), port.port());
+    private void record(SocketAddressText port, WelcomeOutcome outcome) {
+        String address = port.toString();
         if (outcome instanceof WelcomeOutcome.Reply reply) {
             Optional<Welcome> answer = read(reply.bytes());
             answer.ifPresent(welcome -> answers.put(reply.member(), welcome));
@@ -144,7 +144,7 @@ final class ClusterSurvey {
             return Optional.empty();
         }
         Stream<String> failed = failuresOf(others).stream()
-                .map(seen -> HostPort.of(
+                .map(seen -> SocketAddressText.join(
                                 seen.to().address().host(), seen.to().address().port()) + ": " + seen.seen());
         return Optional.of(
                 "could not check whether the invitation is still valid, because no member answered the question"
@@ -243,7 +243,8 @@ final class ClusterSurvey {
         if (sharePort(member, self) && answered(member)) {
             throw new CommandException(
                     MessageCode.GROUP_CHANGE_FAILED,
-                    "member " + name + " is still running at " + HostPort.of(member.host(), member.peerPort()),
+                    "member " + name + " is still running at "
+                            + SocketAddressText.join(member.host(), member.peerPort()),
                     "stop " + name + " if the new member replaces it. Otherwise, create an invitation with another"
                             + " address or other ports.");
         }

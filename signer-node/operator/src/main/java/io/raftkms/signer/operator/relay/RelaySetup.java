@@ -6,7 +6,6 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.Diagnoses;
@@ -84,7 +83,7 @@ public record RelaySetup(
         List<ConnectionDiagnosis> unreached = new ArrayList<>();
         List<String> seen = new ArrayList<>();
         for (SocketAddressText peer : peers) {
-            MemberPort port = MemberPort.peerAt(new HostPort(peer.host(), peer.port()));
+            MemberPort port = MemberPort.peerAt(peer);
             try {
                 return PinnedAuthorities.fetch(port.address(), pins, HANDSHAKE);
             } catch (IOException e) {

@@ -7,7 +7,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeOutcome;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
@@ -29,7 +29,7 @@ class ClusterSurveyTest {
     private static final Member E = member("e", 5);
     private static final Member NEW = member("new", 9);
 
-    private final Map<HostPort, WelcomeOutcome> hosts = new HashMap<>();
+    private final Map<SocketAddressText, WelcomeOutcome> hosts = new HashMap<>();
 
     @Test
     void followsOneRemainingContactToTheCurrentMembers() {
@@ -183,7 +183,7 @@ class ClusterSurveyTest {
         assertThat(survey(B, C).whyUnchecked(List.of(B, C))).isEmpty();
     }
 
-    private static WelcomeOutcome.Failed failed(HostPort port, ConnectionStage stage) {
+    private static WelcomeOutcome.Failed failed(SocketAddressText port, ConnectionStage stage) {
         return new WelcomeOutcome.Failed(new ConnectionDiagnosis("this host", MemberPort.peerAt(port), stage, ""));
     }
 
@@ -227,8 +227,8 @@ class ClusterSurveyTest {
                         List.of())));
     }
 
-    private static HostPort port(Member member) {
-        return new HostPort(member.host(), member.peerPort());
+    private static SocketAddressText port(Member member) {
+        return new SocketAddressText(member.host(), member.peerPort());
     }
 
     private static Member member(String name, int host) {
