@@ -1,6 +1,7 @@
 package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ChildProcess;
+import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -207,7 +208,8 @@ final class NodeLinks implements AutoCloseable {
     }
 
     private void renewCertified(Operator operator) throws IOException, InterruptedException {
-        renewThroughPipe(operator);
+        Workplace.copy(
+                issueCertificate(operator).resolve("tls"), homes.get(CERTIFIED).resolve("tls"));
         restart(CERTIFIED);
     }
 
