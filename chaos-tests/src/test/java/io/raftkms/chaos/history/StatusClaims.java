@@ -114,7 +114,7 @@ final class StatusClaims {
     }
 
     /**
-     * Runs {@code status} while a member is dead. The newest build judges older members too. Only claims that no timing can
+     * Runs {@code status} while a member is dead. Only claims that no timing can
      * excuse are checked: an election makes any verdict but OK true for a moment.
      */
     private static void checkVerdictWithout(Operator operator, Member dead) throws Exception {
@@ -133,7 +133,7 @@ final class StatusClaims {
         }
     }
 
-    /** The verdict OK says so of every chain that the operator expects to sign. Members of older builds report no verdict. */
+    /** The verdict OK says so of every chain that the operator expects to sign. */
     private static boolean isSaidToSign(JsonNode status, Validator validator) {
         boolean ok = verdict(status).equals("OK");
         return (ok && validator.custody == Custody.INSIDE)

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link MemberTrust} of a member or a relay up to date, by asking all members what they know. It has its own
- * thread, so that no signature and no other check waits for its verifications or its file. A member of an older release
- * does not offer the call, and counts as silent.
+ * thread, so that no signature and no other check waits for its verifications or its file.
  */
 public final class TrustExchange implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(2);

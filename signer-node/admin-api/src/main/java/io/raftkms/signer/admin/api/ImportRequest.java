@@ -8,8 +8,7 @@ package io.raftkms.signer.admin.api;
  * @param raise the key is already enrolled: raise its mark to that of the file
  * @param neverUsedElsewhere the key is sealed, and no other signer ever used it: the file may be exactly at the seal
  * @param chainHeight instead of a file: the height of the chain, which becomes a floor that only RPC can confirm
- * @param nodeConfirms with {@code chainHeight}: whether the node's requests can confirm the floor too. An older leader ignores
- *     this, and so is stricter
+ * @param nodeConfirms with {@code chainHeight}: whether the node's requests can confirm the floor too
  */
 public record ImportRequest(
         String chainId,

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-            ExitHelp.REFUSED + "a member does not answer or runs an older version",
+            ExitHelp.REFUSED + "a member does not answer or does not support the newest log version",
             ExitHelp.NO_LEADER_IN_TIME
         })
 @NullMarked

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
  * witness could add a receiver to it. So a member is known only if this member's operator has confirmed it. Before the first
  * push, those are the voters in raftkms.toml.
  *
- * <p>An invited member is never known by its id alone: its line also has the confirmed host fingerprint. An older
- * release finds no id in such a line, and asks again. Thread-safe.
+ * <p>An invited member is never known by its id alone: its line also has the confirmed host fingerprint. Thread-safe.
  */
 final class KnownReceivers {
     private static final Logger LOG = LoggerFactory.getLogger(KnownReceivers.class);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Records which members received a share of each generation of one key, in {@code data/share-holders/}. This is the
  * only record that shows whether a removed member still holds a matching share. It is separate from the share file,
- * which older versions must be able to read. Only the thread that changes share files may modify it.
+ * which 0.3.1 must be able to read after a rollback. Only the thread that changes share files may modify it.
  */
 final class Rosters {
     private static final Logger LOG = LoggerFactory.getLogger(Rosters.class);
