@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.DrainReport;
@@ -95,6 +96,17 @@ class ChangeCommandsTest {
                 .contains("no member is named bb; nothing was changed")
                 .contains("raftkms cluster add 'e#000000000000000e=10.0.0.14:26670,26671' -c "
                         + directory.resolve("cluster/a/raftkms.toml"));
+    }
+
+    @Test
+    void memberBelowTheFloorIsRefused() throws IOException {
+        String json = AdminJson.text(SampleStatus.ready("00", "parked")).replace("0.4.0", "0.3.0");
+        answers.put("/api/status", AdminJson.read(json.getBytes(StandardCharsets.UTF_8), ClusterReport.class));
+
+        CommandRun run = run("cluster status");
+
+        assertThat(run.exitCode()).isEqualTo(15);
+        assertThat(run.err()).startsWith("RK-1503 ").contains(UpgradeFloor.refusal("member a"));
     }
 
     @Test
