@@ -2,9 +2,9 @@ package io.raftkms.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.chaos.simulation.AdviceTrial.Outcome;
 import io.raftkms.chaos.simulation.AdviceSetup.Start;
 import io.raftkms.chaos.simulation.AdviceSetup.StateFileIs;
+import io.raftkms.chaos.simulation.AdviceTrial.Outcome;
 import io.raftkms.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -84,7 +84,8 @@ final class AdviceSteps {
         return switch (why.code()) {
             case MARK_BELOW_SIGNATURE, IMPORT_HEIGHT_ZERO -> true;
             case WATCH_NOT_DONE ->
-                (setup.rpc() && !scene.awaitsExportedLaunch()) || (setup.start() == Start.RECOVERED && steps.size() == 1);
+                (setup.rpc() && !scene.awaitsExportedLaunch())
+                        || (setup.start() == Start.RECOVERED && steps.size() == 1);
             case TAKE_OVER_REFUSED, NOT_CONFIRMED ->
                 why.detail().equals(Operator.DECLINED)
                         || (steps.size() == 1 && setup.start() == Start.RETURNED)

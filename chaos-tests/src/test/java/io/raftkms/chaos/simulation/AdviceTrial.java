@@ -11,11 +11,11 @@ import io.raftkms.consensus.message.RemedyAction;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ProblemReport;
-import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
 import java.util.List;
@@ -135,7 +135,9 @@ final class AdviceTrial {
     }
 
     private void followToOk() {
-        for (int look = 0; look < AdviceScene.LOOKS && !watched.status().problems().isEmpty(); look++) {
+        for (int look = 0;
+                look < AdviceScene.LOOKS && !watched.status().problems().isEmpty();
+                look++) {
             ProblemReport worst = watched.status().problems().get(0);
             world.note("status: " + worst.cause() + ": " + worst.next());
             follow(RemedyReport.advice(worst.next(), worst.remedies()), true);
@@ -166,7 +168,8 @@ final class AdviceTrial {
             boolean hasOverride = offered.stream().anyMatch(RemedyWords::isOverride);
             remedies = offered.stream()
                     .filter(remedy -> !hasOverride || remedy.action() == RemedyAction.RUN)
-                    .filter(remedy -> (alternatives || blocked) && remedy.optional() && conditions.isPossible(remedy, advice))
+                    .filter(remedy ->
+                            (alternatives || blocked) && remedy.optional() && conditions.isPossible(remedy, advice))
                     .limit(1)
                     .toList();
         }

@@ -10,10 +10,10 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Statement;
-import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.operator.chain.TakeOverOptions;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ final class TakeOverModel {
         }
         scene.startNode();
         for (int look = 0; look < AdviceScene.LOOKS && !scene.signsSoon(); look++) {
-            if (scene.waitsAt().isPresent() && world.leader.is(key -> key.doubt().isPresent() && !key.lacksStateFile())) {
+            if (scene.waitsAt().isPresent()
+                    && world.leader.is(key -> key.doubt().isPresent() && !key.lacksStateFile())) {
                 return open(remedy);
             }
         }
@@ -145,7 +146,8 @@ final class TakeOverModel {
         if (!scene.hasTerminal() && early.isEmpty()) {
             return Optional.of(withoutTerminal(remedy));
         }
-        if (!conditions.isPossible(statement, Advice.of("If another signer has signed there, the key can double-sign."))) {
+        if (!conditions.isPossible(
+                statement, Advice.of("If another signer has signed there, the key can double-sign."))) {
             return Optional.empty();
         }
         Plan end = scene.plan(opening(), SUSPECTED_HALT);
@@ -178,7 +180,8 @@ final class TakeOverModel {
                                 && ask.statement() == Statement.NEVER_SIGNED);
         Advice printed = options.withoutQuestions(used.stream().toList(), scene.waitsAt(), rejected);
         boolean omits = printed.remedies().stream()
-                .noneMatch(remedy -> remedy.arguments().contains("--chain-waits") && conditions.isPossible(remedy, printed));
+                .noneMatch(remedy ->
+                        remedy.arguments().contains("--chain-waits") && conditions.isPossible(remedy, printed));
         if (!omits) {
             return printed;
         }

@@ -50,8 +50,7 @@ public record AuditTail(
     /** Whether lines may be added to the newest file. */
     boolean isClean() {
         return newest.isPresent()
-                && torn.filter(line -> line.file().equals(newest.get().name()))
-                        .isEmpty()
+                && torn.filter(line -> line.file().equals(newest.get().name())).isEmpty()
                 && damage.isEmpty();
     }
 
@@ -75,8 +74,7 @@ public record AuditTail(
                 int start = text.lastIndexOf('\n', stop - 1) + 1;
                 return stop < 0
                         ? -1
-                        : AuditLine.parse(Arrays.copyOfRange(end, start, stop))
-                                .upto();
+                        : AuditLine.parse(Arrays.copyOfRange(end, start, stop)).upto();
             }
         } catch (IOException | AuditFormatException unknown) {
             return -1;
@@ -143,8 +141,8 @@ public record AuditTail(
                     note(raw, "it does not follow the line before it");
                 }
                 last = line;
-                contradicts |= line.head().seq() == remembered.seq()
-                        && !line.head().equals(remembered);
+                contradicts |=
+                        line.head().seq() == remembered.seq() && !line.head().equals(remembered);
                 loss = AuditLoss.of(line.time(), line.kind(), line.fields()).or(() -> loss);
                 // Earlier releases delete old files without writing the size.
                 if (line.fields().has(AuditWriter.OLDER_BYTES) || line.kind().equals("retired")) {

@@ -159,7 +159,8 @@ public final class AuditWriter implements AutoCloseable {
         if (current.isInPlace()) {
             return;
         }
-        ObjectNode gap = gap("removed", written).put("events", written.seq() - current.file().firstSeq() + 1);
+        ObjectNode gap = gap("removed", written)
+                .put("events", written.seq() - current.file().firstSeq() + 1);
         // A renamed file can be put back, so its lines must be durable before those that follow them.
         current.sync();
         forced = written;

@@ -42,7 +42,8 @@ final class OpenAuditFile {
         // Even if they exist: a process can have ended before it made the names durable, and the anchor will rely on
         // them.
         DurableFiles.forceDirectory(directory);
-        DurableFiles.forceDirectory(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
+        DurableFiles.forceDirectory(
+                Objects.requireNonNull(directory.toAbsolutePath().getParent()));
         BasicFileAttributes found = Files.readAttributes(file.path(), BasicFileAttributes.class);
         this.file = file;
         this.fsync = fsync;
