@@ -6,8 +6,6 @@ public enum Placeholder {
     STATE_FILE,
     /** A consensus key file, or its backup. */
     KEY_FILE,
-    /** The file that {@code cluster recover} wrote. */
-    RECOVERY_FILE,
     /** Any other file; the sentence says which. */
     FILE,
     DIR,

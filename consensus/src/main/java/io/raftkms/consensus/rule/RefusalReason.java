@@ -1,51 +1,24 @@
 package io.raftkms.consensus.rule;
 
-/**
- * The reasons why the rule refuses a request; see the table in {@link DoubleSignRule}. The number is part of peer
- * messages: never change or reuse it.
- */
+/** The reasons why the rule refuses a request; see the table in {@link DoubleSignRule}. */
 public enum RefusalReason {
     /** The key is not enrolled on this chain: {@code state init} or {@code state import} enrolls it. */
-    NOT_ENROLLED(1),
+    NOT_ENROLLED,
     /** The key no longer signs here, because it was sealed and exported to another signer. */
-    SEALED(2),
+    SEALED,
     /** An operator paused the key for this height. */
-    PAUSED(3),
+    PAUSED,
     /** Different bytes are already reserved at this position. */
-    CONFLICT(4),
-    HEIGHT_REGRESSION(5),
-    ROUND_REGRESSION(6),
-    STEP_REGRESSION(7),
+    CONFLICT,
+    HEIGHT_REGRESSION,
+    ROUND_REGRESSION,
+    STEP_REGRESSION,
     /** The request is so far above the mark that the chain must confirm the height first. */
-    BEYOND_JUMP_LIMIT(8),
+    BEYOND_JUMP_LIMIT,
     /** The sign bytes are not those of a vote or proposal on this chain at the stated position. */
-    MALFORMED(9),
+    MALFORMED,
     /** The mark came from an operator or a file, and the chain has not confirmed it yet. */
-    UNCONFIRMED(10),
+    UNCONFIRMED,
     /** A member reserved a different vote at this position as a guess, and may have signed it. */
-    GUESSED(11);
-
-    private final int number;
-
-    RefusalReason(int number) {
-        this.number = number;
-    }
-
-    public int number() {
-        return number;
-    }
-
-    /**
-     * The reason with this number.
-     *
-     * @throws IllegalArgumentException if no reason has the number
-     */
-    public static RefusalReason ofNumber(int number) {
-        for (RefusalReason reason : values()) {
-            if (reason.number == number) {
-                return reason;
-            }
-        }
-        throw new IllegalArgumentException("unknown refusal reason " + number);
-    }
+    GUESSED
 }

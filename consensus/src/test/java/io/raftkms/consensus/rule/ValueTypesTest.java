@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ValueTypesTest {
@@ -116,32 +115,6 @@ class ValueTypesTest {
         assertThat(raised.untouched()).isFalse();
         assertThat(lowered.untouched()).isFalse();
         assertThat(floor.untouched()).isFalse();
-    }
-
-    @ParameterizedTest
-    @EnumSource(RefusalReason.class)
-    void findsEveryRefusalReasonByItsNumber(RefusalReason reason) {
-        assertThat(RefusalReason.ofNumber(reason.number())).isEqualTo(reason);
-        assertRefused(() -> RefusalReason.ofNumber(0));
-        assertRefused(() -> RefusalReason.ofNumber(12));
-    }
-
-    /** Members with different builds exchange these numbers. */
-    @Test
-    void keepsTheNumbersOfRefusalReasons() {
-        assertThat(Stream.of(RefusalReason.values()).map(reason -> reason.number() + " " + reason))
-                .containsExactly(
-                        "1 NOT_ENROLLED",
-                        "2 SEALED",
-                        "3 PAUSED",
-                        "4 CONFLICT",
-                        "5 HEIGHT_REGRESSION",
-                        "6 ROUND_REGRESSION",
-                        "7 STEP_REGRESSION",
-                        "8 BEYOND_JUMP_LIMIT",
-                        "9 MALFORMED",
-                        "10 UNCONFIRMED",
-                        "11 GUESSED");
     }
 
     /** Members of the first release know only the types of version 1. */

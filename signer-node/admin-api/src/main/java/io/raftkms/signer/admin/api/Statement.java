@@ -41,9 +41,7 @@ public enum Statement {
     /** No other signer has used the key since it was sealed. */
     NEVER_USED_ELSEWHERE,
     /** The key may be sealed, which ends its signing in this cluster. */
-    SEAL,
-    /** No member of the lost cluster can sign again. */
-    FENCED;
+    SEAL;
 
     /** What an operator types to confirm that the previous signer is stopped. */
     public static final String STOPPED = "stopped";
