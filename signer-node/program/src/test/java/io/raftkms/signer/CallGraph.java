@@ -49,7 +49,11 @@ final class CallGraph {
      */
     record Call(String caller, Target target, String implemented) {}
 
+    /** A use of a target by a method, which may be a method of the same class. */
+    record Use(Target method, Target target) {}
+
     private final List<Call> calls = new ArrayList<>();
+    private final List<Use> uses = new ArrayList<>();
     private final Map<String, List<String>> supertypes = new HashMap<>();
     private final Map<Target, String> signatures = new HashMap<>();
 
@@ -77,6 +81,7 @@ final class CallGraph {
     CallGraph with(Class<?> planted) throws IOException {
         CallGraph copy = new CallGraph();
         copy.calls.addAll(calls);
+        copy.uses.addAll(uses);
         copy.supertypes.putAll(supertypes);
         copy.signatures.putAll(signatures);
         try (InputStream in = planted.getResourceAsStream("/" + nameOf(planted) + ".class")) {
@@ -87,6 +92,11 @@ final class CallGraph {
 
     List<Call> calls() {
         return calls;
+    }
+
+    /** Leaves out the JDK's {@code java.lang} and {@code java.util}. */
+    List<Use> uses() {
+        return uses;
     }
 
     Set<String> classes() {
@@ -109,20 +119,20 @@ final class CallGraph {
 
     /** Returns the top-level classes of a package and its subpackages, and all that they use directly or indirectly. */
     Set<String> reachableFrom(String prefix) {
-        Map<String, Set<String>> uses = new HashMap<>();
+        Map<String, Set<String>> used = new HashMap<>();
         for (Call call : calls) {
-            uses.computeIfAbsent(call.caller(), any -> new HashSet<>())
+            used.computeIfAbsent(call.caller(), any -> new HashSet<>())
                     .add(outermost(call.target().owner()));
         }
         supertypes.forEach((type, parents) -> parents.forEach(parent ->
-                uses.computeIfAbsent(outermost(type), any -> new HashSet<>()).add(outermost(parent))));
+                used.computeIfAbsent(outermost(type), any -> new HashSet<>()).add(outermost(parent))));
         Set<String> reached = new HashSet<>();
         List<String> open = new ArrayList<>(
-                uses.keySet().stream().filter(type -> type.startsWith(prefix)).toList());
+                used.keySet().stream().filter(type -> type.startsWith(prefix)).toList());
         while (!open.isEmpty()) {
             String next = open.remove(open.size() - 1);
             if (reached.add(next)) {
-                open.addAll(uses.getOrDefault(next, Set.of()));
+                open.addAll(used.getOrDefault(next, Set.of()));
             }
         }
         return reached;
@@ -157,7 +167,6 @@ final class CallGraph {
                 type,
                 Stream.concat(Stream.of(reader.getSuperName()), Stream.of(reader.getInterfaces()))
                         .toList());
-        MethodVisitor body = new Body(outermost(type));
         reader.accept(
                 new ClassVisitor(Opcodes.ASM9) {
                     @Override
@@ -167,21 +176,24 @@ final class CallGraph {
                             String descriptor,
                             @Nullable String signature,
                             String @Nullable [] exceptions) {
+                        Target method = new Target(type, name, descriptor);
                         if (signature != null) {
-                            signatures.put(new Target(type, name, descriptor), signature);
+                            signatures.put(method, signature);
                         }
-                        return body;
+                        return new Body(method);
                     }
                 },
                 ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
     }
 
     private final class Body extends MethodVisitor {
+        private final Target method;
         private final String caller;
 
-        Body(String caller) {
+        Body(Target method) {
             super(Opcodes.ASM9);
-            this.caller = caller;
+            this.method = method;
+            this.caller = outermost(method.owner());
         }
 
         @Override
@@ -196,8 +208,12 @@ final class CallGraph {
 
         /** Most instructions name the JDK or the class itself. Leaving them out keeps the graph small. */
         private void use(String owner, String name, String descriptor) {
+            Target target = new Target(owner, name, descriptor);
             if (!owner.startsWith("java/") && !outermost(owner).equals(caller)) {
-                calls.add(new Call(caller, new Target(owner, name, descriptor), ""));
+                calls.add(new Call(caller, target, ""));
+            }
+            if (!owner.startsWith("java/lang/") && !owner.startsWith("java/util/")) {
+                uses.add(new Use(method, target));
             }
         }
 
@@ -205,10 +221,10 @@ final class CallGraph {
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {
                 if (argument instanceof Handle body) {
+                    Target target = new Target(body.getOwner(), body.getName(), body.getDesc());
                     calls.add(new Call(
-                            caller,
-                            new Target(body.getOwner(), body.getName(), body.getDesc()),
-                            Type.getReturnType(descriptor).getInternalName()));
+                            caller, target, Type.getReturnType(descriptor).getInternalName()));
+                    uses.add(new Use(method, target));
                 }
             }
         }

@@ -33,7 +33,7 @@ final class KeyReaders {
             names("SecretSeed KeyShare ExpandedKey KeyPayload SecretFile KeySender InvitedHost");
 
     /** These classes move or parse any bytes, and keys are among them. Their other callers get no key. */
-    private static final Set<String> CARRIERS = names("""
+    static final Set<String> CARRIERS = names("""
             DurableFiles NewFiles SavedText JsonFields PemBlocks
             AdminClient AdminExchange AdminJson AdminRoutes
             Codec Marker PeerCall PeerCalls PeerCallHandler PeerDispatcher
@@ -105,7 +105,7 @@ final class KeyReaders {
         return readers;
     }
 
-    private static Set<String> names(String text) {
+    static Set<String> names(String text) {
         return Set.of(text.strip().split("\\s+"));
     }
 
