@@ -198,11 +198,11 @@ tests:
   - name: "RaftkmsProposalRefused: one proposal, while votes are signed"
     interval: 15s
     input_series:
-      - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="proposal",outcome="refused"}'
+      - series: 'raftkms_lost_proposals_total{job="raftkms",instance="a:26680",chain="one"}'
         values: '0+0x8 1+0x80'
       - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="prevote",outcome="signed"}'
         values: '0+1x90'
-      - series: 'raftkms_relay_requests_total{job="relay",instance="node:26679",chain="one",validator="n",kind="proposal",outcome="refused"}'
+      - series: 'raftkms_relay_lost_proposals_total{job="relay",instance="node:26679",chain="one"}'
         values: '0+0x8 1+0x80'
     alert_rule_test:
       - alertname: RaftkmsProposalRefused
@@ -840,22 +840,7 @@ tests:
     input_series:
       - series: 'raftkms_refusals_total{job="raftkms",instance="a:26680",reason="conflict"}'
         values: '0+0x8 1+0x20'
-    alert_rule_test:
-      - alertname: RaftkmsConflict
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              job: raftkms
-            exp_annotations:
-              summary: "raftkms refused to sign twice at one position. Run `sudo raftkms audit conflicts` to see which node sent the request. Such refusals are expected after a rollback of the chain. Otherwise, that node contradicted itself, or an undeclared node uses the key."
-
-  - name: "RaftkmsConflict: once, and with the chain if a counter names it"
-    interval: 15s
-    input_series:
-      - series: 'raftkms_refusals_total{job="raftkms",instance="a:26680",reason="conflict"}'
-        values: '0+0x8 1+0x20'
-      - series: 'raftkms_unsigned_total{job="raftkms",instance="b:26680",chain="one",code="conflict"}'
+      - series: 'raftkms_contradictions_total{job="raftkms",instance="b:26680",chain="one"}'
         values: '0+0x8 1+0x20'
     alert_rule_test:
       - alertname: RaftkmsConflict
@@ -1033,22 +1018,6 @@ tests:
     input_series:
       - series: 'raftkms_wrong_chain_total{job="raftkms",instance="a:26680"}'
         values: '0+0x8 1+0x20'
-    alert_rule_test:
-      - alertname: RaftkmsWrongChain
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              job: raftkms
-              instance: a:26680
-            exp_annotations:
-              summary: "a:26680: a validator node is sending requests for a different chain. Run `sudo raftkms status` to see both chain ids and the fix."
-
-  - name: "RaftkmsWrongChain: once, and with the chain if a counter names it"
-    interval: 15s
-    input_series:
-      - series: 'raftkms_wrong_chain_total{job="raftkms",instance="a:26680"}'
-        values: '0+0x8 1+0x20'
       - series: 'raftkms_unsigned_total{job="raftkms",instance="a:26680",chain="one",code="wrong_chain"}'
         values: '0+0x8 1+0x20'
     alert_rule_test:
@@ -1066,7 +1035,7 @@ tests:
   - name: "not RaftkmsWrongChain: that was corrected long ago"
     interval: 15s
     input_series:
-      - series: 'raftkms_wrong_chain_total{job="raftkms",instance="a:26680"}'
+      - series: 'raftkms_unsigned_total{job="raftkms",instance="a:26680",chain="one",code="wrong_chain"}'
         values: '0+0x8 1+0x80'
     alert_rule_test:
       - alertname: RaftkmsWrongChain
@@ -1244,7 +1213,7 @@ tests:
   - name: "RaftkmsRelayNotReady"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
+      - series: 'raftkms_relay_cluster_ready{job="relay",instance="node:26679"}'
         values: '0+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayNotReady
@@ -1260,7 +1229,7 @@ tests:
   - name: "not RaftkmsRelayNotReady"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
+      - series: 'raftkms_relay_cluster_ready{job="relay",instance="node:26679"}'
         values: '1 0 1+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayNotReady
@@ -1343,31 +1312,13 @@ tests:
             exp_annotations:
               summary: "A validator node of one is not sending requests to relay node:26679. Run `sudo raftkms cluster status --chain-id one` on a member to see the link and its error."
 
-  - name: "RaftkmsRelayLinkDown"
-    interval: 15s
-    input_series:
-      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26679"}'
-        values: '0+0x10'
-      - series: 'raftkms_relay_links{job="relay",instance="node:26679"}'
-        values: '1+0x10'
-    alert_rule_test:
-      - alertname: RaftkmsRelayLinkDown
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              job: relay
-              instance: node:26679
-            exp_annotations:
-              summary: "A validator node is not sending requests to relay node:26679. Run `sudo raftkms cluster status` on a member to see the link and its error."
-
   - name: "not RaftkmsRelayLinkDown"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26679"}'
+      - series: 'raftkms_relay_links_by_state{job="relay",instance="node:26679",chain="one",state="admitted"}'
         values: '1+0x10'
-      - series: 'raftkms_relay_links{job="relay",instance="node:26679"}'
-        values: '1+0x10'
+      - series: 'raftkms_relay_links_by_state{job="relay",instance="node:26679",chain="one",state="dialing"}'
+        values: '0+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayLinkDown
         eval_time: 2m
