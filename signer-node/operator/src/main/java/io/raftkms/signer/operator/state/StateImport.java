@@ -17,7 +17,9 @@ import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.report.NextStep;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
 import io.raftkms.signer.operator.host.Environment;
@@ -82,6 +84,7 @@ public final class StateImport {
             RpcAddresses nodes,
             Remedy command,
             Consumer<String> say) {
+        requireNoGrowth(connection);
         MarkChange.requireChain(connection.configuration(), chainId);
         MarkChange change = new MarkChange(connection, command, say).from(this);
         EnrolmentReport imported = change.run(request);
@@ -89,6 +92,20 @@ public final class StateImport {
             change.offerNodes(imported, nodes);
         }
         return imported;
+    }
+
+    /** The import used to finish a growth and to define its chains. A missing chain would be the wrong cause to name. */
+    private void requireNoGrowth(MemberConnection connection) {
+        boolean grown = FirstMarks.of(connection.configuration().home()).grown().stream()
+                .anyMatch(key -> key.chainId().equals(chainId));
+        if (grown
+                && connection.ledger().keys().stream()
+                        .noneMatch(key -> key.chainId().equals(chainId))) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_ELSEWHERE,
+                    "the growth that brings chain " + chainId + " to this cluster is unfinished",
+                    NextStep.finishGrowth());
+        }
     }
 
     /** @param mayRaise whether the files may raise the mark of a key that already signs here */
