@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.com.google.common.collect.MapMaker;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <table>
  *   <caption>Calls without the header</caption>
- *   <tr><td>entries, heartbeats and snapshots<td>wait for the answer, and are refused without one
+ *   <tr><td>entries, heartbeats and snapshots<td>wait for the answer, and are refused without one. A joining member
+ *       accepts them, because the leader answers it only once it has caught up
  *   <tr><td>the probe of a connection<td>starts the question, so that a later failover does not wait for it
  *   <tr><td>elections, whose calls Ratis makes without the header in every version<td>never wait, and are refused once
  *       the caller is known to be below the floor
@@ -50,6 +53,7 @@ public final class LeaderVersionCheck implements ServerInterceptor {
             "the follower cannot ask for the leader's version on the leader's peer port"));
 
     private final Function<MemberId, CompletableFuture<byte[]>> askFacts;
+    private final BooleanSupplier joining;
     private final RepeatedFailures refusals = new RepeatedFailures();
 
     /** By the identity of a connection's session. A future fails if the caller has not answered. */
@@ -57,8 +61,9 @@ public final class LeaderVersionCheck implements ServerInterceptor {
             new MapMaker().weakKeys().makeMap();
 
     /** @param askFacts asks a member for its facts, which are JSON with the field {@code version}; must have a deadline */
-    LeaderVersionCheck(Function<MemberId, CompletableFuture<byte[]>> askFacts) {
+    LeaderVersionCheck(Function<MemberId, CompletableFuture<byte[]>> askFacts, BooleanSupplier joining) {
         this.askFacts = askFacts;
+        this.joining = joining;
     }
 
     /** The headers for a call to another member's Raft port. */
@@ -82,7 +87,8 @@ public final class LeaderVersionCheck implements ServerInterceptor {
         RaftGate.MessageCheck check = new RaftGate.MessageCheck() {
             @Override
             Optional<Status> refusal(Object message) {
-                return verdict.getNow(UNKNOWN);
+                Optional<Status> known = verdict.getNow(UNKNOWN);
+                return known.equals(UNKNOWN) && joining.getAsBoolean() ? Optional.empty() : known;
             }
         };
         return check.interceptCall(new WaitingCall<>(call, verdict), headers, next);
@@ -103,7 +109,10 @@ public final class LeaderVersionCheck implements ServerInterceptor {
     }
 
     private CompletableFuture<Optional<Status>> ask(MemberId caller) {
-        return askFacts.apply(caller).thenApply(facts -> {
+        // In the context of the caller's call, the question would be canceled when a probe ends.
+        CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> askFacts.apply(caller), Context.ROOT::run)
+                .thenCompose(Function.identity());
+        return answer.thenApply(facts -> {
             Optional<String> refusal = UpgradeFloor.check("member " + caller.name(), versionIn(facts));
             if (refusal.isEmpty()) {
                 refusals.end(caller);

@@ -124,7 +124,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),
                 new AddresseeInterceptor(self),
-                new LeaderVersionCheck(askFacts),
+                new LeaderVersionCheck(askFacts, () -> roster.isJoining(self)),
                 new CandidacyInterceptor(stands),
                 new PreVoteInterceptor(patience),
                 new OneAtATimeInterceptor(),

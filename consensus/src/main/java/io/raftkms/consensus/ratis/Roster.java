@@ -56,6 +56,12 @@ public final class Roster {
         return !wasRemoved(caller) && (expected || now.ids().contains(caller));
     }
 
+    /** True if no membership in the log names this member yet. The other members do not answer its calls until then. */
+    boolean isJoining(MemberId self) {
+        GroupConfiguration now = group.get();
+        return now.index() < 0 || !now.ids().contains(self);
+    }
+
     boolean wasRemoved(MemberId caller) {
         return removed.test(caller);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.UpgradeFloor;
 import io.raftkms.consensus.peer.UnknownCallException;
 import io.raftkms.consensus.ratis.GroupLayout;
@@ -13,6 +14,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LeaderBelowFloorTest extends OwnCluster {
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private int receiver = 1;
 
     @BeforeEach
     void start() {
@@ -73,12 +76,29 @@ class LeaderBelowFloorTest extends OwnCluster {
         assertRefused(heartbeat(connect()), refusal);
     }
 
+    @Test
+    void joinerFollowsASenderThatDoesNotAnswerItYet() throws Exception {
+        MemberSettings.Member joiner = cluster.joiner("d", false);
+        cluster.start(joiner.id());
+        receiver = cluster.ids().indexOf(joiner.id());
+        says(CompletableFuture.completedFuture(facts("0.3.0")));
+        ManagedChannel channel = connect();
+
+        assertThat(heartbeat(channel)).succeedsWithin(RaftCluster.PATIENCE);
+
+        cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
+        RaftCluster.patiently()
+                .until(() -> cluster.member(joiner.id()).group().voters().contains(joiner.id())
+                        && cluster.member(sender()).group().voters().contains(joiner.id()));
+        assertRefused(heartbeat(channel), UpgradeFloor.refusal("member " + sender().name()));
+    }
+
     private MemberId sender() {
         return cluster.ids().get(0);
     }
 
     private MemberId receiver() {
-        return cluster.ids().get(1);
+        return cluster.ids().get(receiver);
     }
 
     private void says(CompletableFuture<byte[]> facts) {
@@ -112,6 +132,7 @@ class LeaderBelowFloorTest extends OwnCluster {
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(ManagedChannel channel) {
         CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)
+                .withWaitForReady()
                 .appendEntries(new StreamObserver<>() {
                     @Override
                     public void onNext(AppendEntriesReplyProto reply) {
