@@ -42,7 +42,8 @@ public final class PemBlocks {
     /**
      * The content of the blocks of a file, in their order; empty if there is none.
      *
-     * @return arrays that the caller must wipe if they are secret
+     * @return arrays that the caller must wipe if they are secret. The text stays in memory, so no unencrypted
+     *     consensus key may pass through here
      * @throws IllegalArgumentException with words that can follow "holds", if the file is not text or a block is damaged
      */
     public List<byte[]> in(byte[] saved) {

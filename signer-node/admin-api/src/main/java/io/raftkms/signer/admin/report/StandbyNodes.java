@@ -3,6 +3,7 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -116,9 +117,6 @@ final class StandbyNodes {
             return List.of();
         }
         long oldMark = chain.inUse().get(0).lowering().from().height();
-        // A forgotten node may have fallen behind before the reset.
-        long mark = chain.inUse().get(0).mark().height();
-        long oldChain = Math.min(oldMark, Math.max(mark + LAG + 1, (mark + oldMark + 1) / 2));
         // A node that is only stuck below the old mark is quiet, and RPC shows the chain above it.
         boolean rpcIsLower = chain.isWatched() && chain.observed().orElseThrow().height() < oldMark - LAG;
         boolean lowerChain = chain.withRefusals().stream()
@@ -126,7 +124,12 @@ final class StandbyNodes {
                 .flatMap(AskedHeight::of)
                 .anyMatch(asked -> asked.height() < oldMark - LAG);
         return chain.withRefusals().stream()
-                .filter(link -> lowerChain && AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldChain))
+                .filter(link -> lowerChain)
+                // A forgotten node may have fallen behind before the reset.
+                .filter(link -> AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldMark)
+                        || link.unsigned()
+                                .filter(request -> request.reasonCode() == ReasonCode.ABOVE_OLD_MARK)
+                                .isPresent())
                 .map(link -> new Unfit(Fault.OLD_CHAIN, relayOf(link), link.nodeHost()))
                 .toList();
     }

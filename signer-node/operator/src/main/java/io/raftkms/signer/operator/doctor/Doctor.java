@@ -4,8 +4,10 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RemovalMark;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -109,6 +111,10 @@ public record Doctor(Environment environment, PrintWriter err) {
         Optional<RunningMember> running = running(configuration, findings);
         running.ifPresent(member ->
                 findings.addAll(new EnrolmentChecks(configuration).against(member.status(), defined.keySet())));
+        running.ifPresent(member -> findings.addAll(nodeKeys.findingsFor(member.status().keys().stream()
+                .filter(key -> !key.sealed())
+                .map(key -> new KeyId(key.chainId(), ConsensusPublicKey.ofHex(key.publicKey())))
+                .toList())));
 
         present.cluster().flatMap(WrongHostCheck::finding).ifPresent(findings::add);
         String profile = present.cluster()

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.doctor;
 
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.report.RelayChain;
@@ -82,20 +83,26 @@ public record NodeKeyFiles(Map<String, String> addresses) {
         }
     }
 
-    /** A prepared chain still has its old signer, and the nodes of some networks need the file. */
+    /** For a relay. A prepared chain still has its old signer. */
     List<Finding> findings(List<RelayChain> chains) {
-        List<Finding> findings = new ArrayList<>();
-        addresses.forEach((file, address) -> chains.stream()
+        return findingsFor(chains.stream()
                 .filter(RelayChain::active)
-                .filter(chain -> chain.keys().stream()
-                        .anyMatch(key -> ConsensusAddress.of(key).hex().equals(address)
-                                && Network.ofNode(Network.ofKey(key), chain.id())
-                                        .keyFileUse(chain.id())
-                                        .isEmpty()))
+                .flatMap(chain -> chain.keys().stream().map(key -> new KeyId(chain.id(), key)))
+                .toList());
+    }
+
+    /** For the keys that the cluster signs with. The nodes of some networks need the file. */
+    List<Finding> findingsFor(List<KeyId> keys) {
+        List<Finding> findings = new ArrayList<>();
+        addresses.forEach((file, address) -> keys.stream()
+                .filter(key -> ConsensusAddress.of(key.publicKey()).hex().equals(address))
+                .filter(key -> Network.ofNode(Network.ofKey(key.publicKey()), key.chainId())
+                        .keyFileUse(key.chainId())
+                        .isEmpty())
                 .findFirst()
-                .ifPresent(chain -> findings.add(Finding.fail(
+                .ifPresent(key -> findings.add(Finding.fail(
                         CHECK,
-                        file.replaceAll("\\p{C}", "?") + " is the validator's key for " + chain.id()
+                        file.replaceAll("\\p{C}", "?") + " is the validator's key for " + key.chainId()
                                 + ". If that node starts without its signer address, it can double-sign",
                         "check your offline backup of the key, and move the file off this host. Unless the node signs"
                                 + " for another chain with that file, it needs no restart"))));

@@ -184,13 +184,13 @@ final class NodePreference {
     }
 
     /**
-     * The last block time for a nil vote, and a quarter of it for an empty extension, whose precommit must arrive within
-     * the chain's {@code timeout_commit}. After a failed round, the lead counts too, because it grows with the timeouts of each round.
+     * The last block time for a nil vote, and only the {@link #limit} for an empty extension, whose precommit must arrive
+     * within the chain's {@code timeout_commit}. After a failed round, the lead counts too, because it grows with the timeouts of each round.
      */
     private Duration patience(Ask ask, Duration lead) {
         long block = blockNanos(ask.at().height());
         if (ask.content() != Content.NIL) {
-            return within(block / PARTS_OF_BLOCK, LONGEST_YIELD);
+            return limit(ask.at().height());
         }
         return within(ask.at().round() == 0 ? block : Math.max(block, 2 * lead.toNanos()), LONGEST_YIELD);
     }

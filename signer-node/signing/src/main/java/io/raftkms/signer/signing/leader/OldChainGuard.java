@@ -13,9 +13,11 @@ import org.jspecify.annotations.NullMarked;
  * the old heights, and one signature would raise the mark above the whole new chain. Thread-safe.
  *
  * <table>
- *   <caption>A request that is nearer to the mark before the lowering than to the present mark, because the forgotten node
- *     may have lagged. The first matching row applies</caption>
+ *   <caption>A request after a lowering; the first matching row applies</caption>
  *   <tr><td>the mark is within {@link #NEAR} heights of the request, or has passed the old mark<td>allowed
+ *   <tr><td>another node has asked to vote for a block near the mark, within {@link #LIVE}<td>refused: the chain is
+ *       there, because a node that only catches up asks for nil
+ *   <tr><td>the request is nearer to the mark than to the old mark<td>allowed
  *   <tr><td>a second node asks for such a height, while the mark stays where it is<td>allowed: the chain is there
  *   <tr><td>the mark has not moved for a second per skipped height, or for {@link #LONGEST}<td>allowed: the chain may
  *       have got there while the other node was down
@@ -26,20 +28,37 @@ import org.jspecify.annotations.NullMarked;
 final class OldChainGuard {
     static final int NEAR = 3;
     static final Duration LONGEST = Duration.ofMinutes(10);
+    static final Duration LIVE = Duration.ofSeconds(30);
 
     /** The first such request since the lowering, or since the mark last moved. */
     private record First(long lowering, long markHeight, String node, long nanos) {}
 
-    private final Map<KeyId, First> firsts = new HashMap<>();
+    /** The last request to vote for a block near the mark. */
+    private record BlockVote(long lowering, String node, long nanos) {}
 
-    synchronized boolean refuses(KeyState key, String node, long height, long nowNanos) {
+    private final Map<KeyId, First> firsts = new HashMap<>();
+    private final Map<KeyId, BlockVote> blockVotes = new HashMap<>();
+
+    synchronized boolean refuses(KeyState key, String node, long height, boolean votesForBlock, long nowNanos) {
         long mark = key.mark().height();
         Lowering lowering = key.lowering().orElse(null);
-        if (lowering == null
-                || key.pause().isPresent()
-                || height - mark < lowering.from().height() - height
-                || mark >= lowering.from().height()
-                || height - mark <= NEAR) {
+        if (lowering == null || key.pause().isPresent() || mark >= lowering.from().height()) {
+            return false;
+        }
+        if (height - mark <= NEAR) {
+            if (votesForBlock && height >= mark) {
+                blockVotes.put(key.key(), new BlockVote(lowering.index(), node, nowNanos));
+            }
+            return false;
+        }
+        BlockVote last = blockVotes.get(key.key());
+        if (last != null
+                && last.lowering() == lowering.index()
+                && !last.node().equals(node)
+                && nowNanos - last.nanos() < LIVE.toNanos()) {
+            return true;
+        }
+        if (height - mark < lowering.from().height() - height) {
             return false;
         }
         First first = firsts.get(key.key());

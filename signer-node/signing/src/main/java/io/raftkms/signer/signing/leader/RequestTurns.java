@@ -120,8 +120,9 @@ public final class RequestTurns {
                 contentOf(request));
         long arrivedNanos = nanoTime.getAsLong();
         // The link stands for the node, because a node that reconnects must not count as a second one.
+        boolean forBlock = ask.content() != Content.NIL && ask.at().step() != Step.PROPOSAL;
         if (state.get()
-                .filter(known -> oldChain.refuses(known, ask.link(), ask.at().height(), arrivedNanos))
+                .filter(known -> oldChain.refuses(known, ask.link(), ask.at().height(), forBlock, arrivedNanos))
                 .isPresent()) {
             return Release.refused(ReasonCode.ABOVE_OLD_MARK.because(ask.at().height()));
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Finds the nodes of one key whose votes keep losing against what another node asks for at the same position. A node
  * <em>yields</em> after {@link #LOSSES} losses of one kind, each within {@link #CLOSE} heights of the one before. It stops
- * yielding after {@link #FORGIVEN} heights without a loss. Not thread-safe.
+ * yielding after {@link #FORGIVEN} heights without a loss, and with empty extensions as soon as the better vote is too late. Not thread-safe.
  *
  * <table>
  *   <caption>What counts as a loss</caption>
@@ -61,6 +61,8 @@ final class WeakVotes {
             Duration lead = Duration.ofNanos(nowNanos - earlier.nanos());
             if (ask.beats(earlier.ask()) && inTime.test(earlier.ask(), lead)) {
                 lost(earlier.ask(), lead);
+            } else if (ask.beats(earlier.ask()) && earlier.ask().content() == Content.NO_EXTENSION) {
+                losses.remove(new Fault(earlier.ask().node(), Content.NO_EXTENSION));
             } else if (ask.content() == Content.NO_EXTENSION && earlier.ask().beats(ask)) {
                 lost(ask, Duration.ZERO);
             }

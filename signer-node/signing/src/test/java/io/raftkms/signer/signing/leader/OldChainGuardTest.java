@@ -36,6 +36,16 @@ class OldChainGuardTest {
     }
 
     @Test
+    void nodeThatStoppedEarlyIsRefusedWhileTheOtherVotesForBlocks() {
+        climbTo(10);
+
+        assertThat(signs(1, FORGOTTEN, 30)).isFalse();
+        assertThat(signs(2, RESET, 11)).isTrue();
+        assertThat(signs(31, FORGOTTEN, 30)).isFalse();
+        assertThat(signs(32, FORGOTTEN, 30)).as("the other node has died").isTrue();
+    }
+
+    @Test
     void newChainPassesTheOldMark() {
         climbTo(88);
         assertThat(signs(2, RESET, 90)).isTrue();
@@ -52,17 +62,17 @@ class OldChainGuardTest {
     @Test
     void nodeThatIsAloneWaitsASecondForEachSkippedHeight() {
         climbTo(80);
-        assertThat(signs(1, FORGOTTEN, 100)).isFalse();
-        assertThat(signs(20, FORGOTTEN, 100)).isFalse();
-        assertThat(signs(21, FORGOTTEN, 100)).isTrue();
+        assertThat(signs(31, FORGOTTEN, 100)).isFalse();
+        assertThat(signs(50, FORGOTTEN, 100)).isFalse();
+        assertThat(signs(51, FORGOTTEN, 100)).isTrue();
     }
 
     @Test
     void refusalEndsAfterTenMinutes() {
         assertThat(signs(0, RESET, 1)).isTrue();
-        assertThat(signs(1, FORGOTTEN, 5_000)).isFalse();
-        assertThat(signs(600, FORGOTTEN, 5_000)).isFalse();
-        assertThat(signs(601, FORGOTTEN, 5_000)).isTrue();
+        assertThat(signs(31, FORGOTTEN, 5_000)).isFalse();
+        assertThat(signs(630, FORGOTTEN, 5_000)).isFalse();
+        assertThat(signs(631, FORGOTTEN, 5_000)).isTrue();
     }
 
     @Test

@@ -153,19 +153,18 @@ class YieldingStandbyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {-100, 1, 800})
+    @ValueSource(longs = {-100, 1, 399})
     void filledExtensionGetsAHeadStart(long leadMs) {
         withoutSidecar(10, leadMs);
 
         assertThat(waitsOf(HEALTHY)).containsOnly(0L);
-        // A long lead counts only when the block time is known.
-        assertThat(waitsOf(STANDBY).subList(leadMs > LIMIT_MS ? 5 : 4, 10)).containsOnly(leadMs + LIMIT_MS);
+        assertThat(waitsOf(STANDBY).subList(4, 10)).containsOnly(leadMs + LIMIT_MS);
         assertThat(nodes.answers).allMatch(Answer::signed);
         assertThat(nodes.turns.yielding()).containsExactly(new Yielding(Requests.CHAIN, STANDBY, false));
     }
 
     @Test
-    void emptyExtensionWaitsOnceForAQuarterOfABlockAfterTheHealthyNodeDies() {
+    void emptyExtensionWaitsOnceAfterTheHealthyNodeDies() {
         withoutSidecar(5, 100);
         CompletableFuture<Answer> first = ask(start(6), STANDBY, precommit(6, ""));
         CompletableFuture<Answer> next = ask(start(7), STANDBY, precommit(7, ""));
@@ -173,12 +172,25 @@ class YieldingStandbyTest {
 
         assertThat(nodes.answers).allMatch(Answer::signed);
         assertThat(List.of(first.join().waitedMillis(), next.join().waitedMillis()))
-                .containsExactly(BLOCK_MS / 4, 0L);
+                .containsExactly(LIMIT_MS, 0L);
+    }
+
+    @Test
+    void yieldingEndsAsSoonAsTheOtherExtensionIsTooLate() {
+        withoutSidecar(5, 100);
+        CompletableFuture<Answer> held = ask(start(6), STANDBY, precommit(6, ""));
+        ask(start(6) + 2 * LIMIT_MS, HEALTHY, precommit(6, "prices"));
+        CompletableFuture<Answer> next = ask(start(7), STANDBY, precommit(7, ""));
+        play();
+
+        assertThat(List.of(held.join().waitedMillis(), next.join().waitedMillis()))
+                .containsExactly(LIMIT_MS, 0L);
+        assertThat(nodes.turns.yielding()).isEmpty();
     }
 
     @Test
     void extensionThatIsTooLateForTheBlockMakesNobodyYield() {
-        withoutSidecar(10, BLOCK_MS / 3);
+        withoutSidecar(10, LIMIT_MS + 1);
 
         assertThat(waitsOf(STANDBY)).containsOnly(0L);
         assertThat(nodes.turns.yielding()).isEmpty();
