@@ -471,6 +471,7 @@ final class Operator {
                 probe,
                 Optional.empty(),
                 world.now,
-                world.shown());
+                world.shown(),
+                Optional.empty());
     }
 }

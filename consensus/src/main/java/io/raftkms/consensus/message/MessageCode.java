@@ -302,6 +302,13 @@ public enum MessageCode implements ProblemCode {
                     + " the requested format. All shares must come from the same split of the key, and"
                     + " belong to the same generation. Nothing was written.",
             "Copy the current share files from enough members to reach the threshold."),
+    SHARE_NOT_EXPORTED(
+            1214,
+            ExitCode.KEY,
+            "Horcrux cannot use the share",
+            "A shard of Horcrux is one share of an Ed25519 key. Horcrux numbers its cosigners from 1, and needs a"
+                    + " threshold above half of their number. Nothing was written.",
+            "Export the share file of a member while no refresh or repair runs."),
     // Shares in a running cluster
     KEY_NOT_STORED(
             1230,
@@ -1308,6 +1315,14 @@ public enum MessageCode implements ProblemCode {
             "Stop every other signer that uses the key. Then import the state file of the signer that ran last."
                     + " If that file is lost, run the command that the message prints. Do not add a margin to its height,"
                     + " because a chain that needs your vote would halt."),
+    OLD_SIGNER_HAS_KEY(
+            2522,
+            ExitCode.REFUSED,
+            "Horcrux still has the shard",
+            "Horcrux signs for every chain whose shard is in its home, for any node that connects. Together with"
+                    + " the cluster, it could double-sign. Nothing was changed.",
+            "On every cosigner, move the chain's shard out of the home of Horcrux, and restart or stop Horcrux."
+                    + " Then repeat the command."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,

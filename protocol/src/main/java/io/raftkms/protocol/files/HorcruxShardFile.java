@@ -6,6 +6,7 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import io.raftkms.protocol.threshold.KeyShare;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -63,6 +64,25 @@ public final class HorcruxShardFile {
         } finally {
             Arrays.fill(shard, (byte) 0);
         }
+    }
+
+    /** Writes a share as Horcrux 3 reads it, without the parts of the seed. The caller wipes the result. */
+    public static byte[] encode(KeyShare share) {
+        byte[] value = share.value();
+        byte[] scalar = Arrays.copyOf(value, SHARD_BYTES);
+        byte[] text = Base64.getEncoder().encode(scalar);
+        String key = Base64.getEncoder()
+                .encodeToString(
+                        KEY_PREFIXES.get(0).concat(share.publicKey().bytes()).toByteArray());
+        byte[] head = ("{\"pubKey\":\"" + key + "\",\"" + SHARD + "\":\"").getBytes(StandardCharsets.US_ASCII);
+        byte[] tail = ("\",\"id\":" + share.index() + "}").getBytes(StandardCharsets.US_ASCII);
+        byte[] content = ByteBuffer.allocate(head.length + text.length + tail.length)
+                .put(head)
+                .put(text)
+                .put(tail)
+                .array();
+        List.of(value, scalar, text).forEach(secret -> Arrays.fill(secret, (byte) 0));
+        return content;
     }
 
     /**

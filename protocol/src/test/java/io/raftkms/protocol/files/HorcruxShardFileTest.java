@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -30,6 +31,13 @@ class HorcruxShardFileTest {
         assertThat(third.index()).isEqualTo(3);
         assertThat(third.publicKey()).isEqualTo(publicKey());
         assertThat(Shares.combine(List.of(first, third))).isPresent();
+    }
+
+    @Test
+    void shardIsWrittenAsHorcruxWroteIt() throws Exception {
+        byte[] written = HorcruxShardFile.encode(HorcruxShardFile.parse(bytes(shard(1)), 2));
+
+        assertThat(new ObjectMapper().readTree(written)).isEqualTo(shard(1));
     }
 
     @Test

@@ -25,16 +25,24 @@ public record ShownPosition(LedgerReport.Mark mark, String path) {
      *
      * @param publicKey lower-case hex
      * @param highest null if none is known
+     * @param origin null unless the chain was imported from an old signer
      */
     public record OfKey(
-            String chainId, String publicKey, @Nullable ShownPosition highest) {
+            String chainId,
+            String publicKey,
+            @Nullable ShownPosition highest,
+            @Nullable ChainOrigin origin) {
         public OfKey {
             Objects.requireNonNull(chainId);
             Objects.requireNonNull(publicKey);
         }
 
         public static OfKey of(KeyId key, Optional<ShownPosition> highest) {
-            return new OfKey(key.chainId(), key.publicKey().hex(), highest.orElse(null));
+            return new OfKey(key.chainId(), key.publicKey().hex(), highest.orElse(null), null);
+        }
+
+        public OfKey from(@Nullable ChainOrigin other) {
+            return new OfKey(chainId, publicKey, highest, other);
         }
 
         public boolean isSameKey(OfKey other) {

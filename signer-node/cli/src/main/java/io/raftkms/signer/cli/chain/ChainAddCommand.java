@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.operator.chain.AddedChains;
 import io.raftkms.signer.operator.chain.ChainAddition;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
@@ -83,24 +84,7 @@ final class ChainAddCommand extends ChangingCommand<ChainAddition.Result> {
         if (result.keys() != null) {
             result.keys().print(out);
         }
-        for (ChainAddition.Added one : result.chains()) {
-            String state = one.already() ? " is already defined" : dryRun() ? " would be added" : " was added";
-            String until = one.recovering() ? "you enroll its key." : "you take it over.";
-            out.println(one.chain().id()
-                    + state
-                    + (one.next() == null
-                            ? ". Its key is enrolled."
-                            : ". The cluster does not sign for it until " + until));
-            one.notes().stream().flatMap(String::lines).forEach(line -> out.println("  " + line));
-            one.nodes().forEach(node -> node.print(out));
-            if (one.next() != null) {
-                out.println(
-                        one.recovering()
-                                ? "  Next, enroll the key with the earlier cluster's mark. On the leader, run:"
-                                : "  Next, take the chain over. The command tells you when to stop the old signer:");
-                out.println("    " + one.next());
-            }
-        }
+        new AddedChains(result.chains(), dryRun()).print(out);
         if (dryRun()) {
             out.println(ChainText.DRY_RUN);
         }

@@ -16,6 +16,7 @@ import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.options.NewShares;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.keys.KeyFacts;
+import io.raftkms.signer.operator.keys.ShardExport;
 import io.raftkms.signer.operator.keys.Softsign;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
@@ -195,7 +196,7 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "export",
             description = {
-                "Export a key file as a priv_validator_key.json.",
+                "Export a key file as a priv_validator_key.json, or a share as a shard of Horcrux.",
                 "With the exported file (mode 0600), a validator node can sign without a remote signer.",
                 "Before you start a node with the exported key, seal the key with `raftkms chain remove`."
                         + " Replace the node's data/priv_validator_state.json with the file that `chain remove`"
@@ -205,7 +206,8 @@ public final class SoftsignCommand extends CommandGroup {
         /** The forms that OUT may get. */
         enum Form {
             JSON,
-            AMINO;
+            AMINO,
+            HORCRUX;
 
             @Override
             public String toString() {
@@ -216,10 +218,10 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = {"-f", "--format"},
                 defaultValue = "json",
-                description = "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), or as amino for gno.land.")
+                description = "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), as amino for gno.land, or as horcrux for a cosigner.")
         private Form format;
 
-        @Parameters(index = "0", paramLabel = "IN", description = "The key file, encrypted or not.")
+        @Parameters(index = "0", paramLabel = "IN", description = "The key or share file, encrypted or not.")
         private Path in;
 
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
@@ -231,6 +233,16 @@ public final class SoftsignCommand extends CommandGroup {
 
         @Override
         void run() throws KeyFaultException {
+            if (format == Form.HORCRUX) {
+                print(
+                        "exported " + in + " into " + out + ". The share's number is the cosigner's shardID. Two signers"
+                                + " with the same key can double-sign. Before Horcrux gets the shard, run "
+                                + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
+                                + ", and import its state file on every cosigner",
+                        out,
+                        ShardExport.write(in, out));
+                return;
+            }
             print(
                     "exported " + in + " into " + out
                             + ". Two signers with the same key can double-sign. Before you start the node, run "

@@ -12,6 +12,9 @@ record Grant(Kind kind, Path path) {
         /** Read the path, everything below it, and the files next to it that describe a shard or a state file. */
         READ,
 
+        /** Learn only whether a key file of Horcrux exists. The member has its path, not the command line. */
+        FIND_KEY,
+
         /** Read any file, because the file at the path names others. */
         READ_ANY,
 
@@ -25,12 +28,20 @@ record Grant(Kind kind, Path path) {
         WRITE_REPORT
     }
 
+    /** Whether the command asks the server about this file. */
+    boolean names(Path file) {
+        return kind == Kind.FIND_KEY
+                ? String.valueOf(file.getFileName()).matches(".*(shard|share|priv_validator_key)\\.json")
+                : file.equals(path) || allowsWriting(file);
+    }
+
     boolean allowsReading(Path file) {
         return switch (kind) {
             case READ ->
                 file.startsWith(path)
                         || file.equals(path.resolveSibling("config.yaml"))
                         || file.equals(path.resolveSibling("handover.json"));
+            case FIND_KEY -> false;
             case READ_ANY -> true;
             case WRITE, WRITE_KEY, WRITE_REPORT -> allowsWriting(file);
         };
@@ -42,7 +53,7 @@ record Grant(Kind kind, Path path) {
                 ? file.getName(directory.getNameCount()).toString()
                 : "";
         return switch (kind) {
-            case READ, READ_ANY -> false;
+            case READ, FIND_KEY, READ_ANY -> false;
             case WRITE, WRITE_KEY -> file.startsWith(path) || isStaged(name) || isCompanion(name);
             case WRITE_REPORT -> isStaged(name) || name.matches("(raftkms-drill-.*|.*-height-\\d+-final-.*)\\.json");
         };
@@ -50,7 +61,7 @@ record Grant(Kind kind, Path path) {
 
     /** Whether an output needs this directory, so that it may be created and fsynced. */
     boolean leadsThrough(Path directory) {
-        return kind != Kind.READ && kind != Kind.READ_ANY && path.startsWith(directory);
+        return kind != Kind.READ && kind != Kind.FIND_KEY && kind != Kind.READ_ANY && path.startsWith(directory);
     }
 
     /** Whether this new file or directory can hold a key. */

@@ -108,6 +108,9 @@ public final class Sudo {
         if (PathRoles.WRITES_HERE.contains(PathRoles.name(command.getCommandSpec()))) {
             grants.add(new Grant(Grant.Kind.WRITE_REPORT, process.directory()));
         }
+        if (PathRoles.FINDS_OLD_KEY.contains(PathRoles.name(command.getCommandSpec()))) {
+            grants.add(new Grant(Grant.Kind.FIND_KEY, process.directory()));
+        }
         for (Path key : arguments.with(PathRole.KEY_OUTPUT)) {
             if (grants.contains(new Grant(Grant.Kind.WRITE_KEY, key))) {
                 warnings.foreignDirectory(key).ifPresent(command.getErr()::println);
@@ -146,7 +149,7 @@ public final class Sudo {
     }
 
     private static boolean isNamed(Path path, List<Grant> grants) {
-        return grants.stream().anyMatch(grant -> path.equals(grant.path()) || grant.allowsWriting(path));
+        return grants.stream().anyMatch(grant -> grant.names(path));
     }
 
     /** Paths that the owner controls get no grant, so the command opens them as the owner. */

@@ -85,8 +85,9 @@ public final class Planning {
             Supplier<Holders> holders,
             Supplier<LinkedNodes> nodes,
             Optional<String> remoteLeader,
-            Optional<ShownPosition> shown) {
-        Facts facts = facts(intent, given, holders, nodes, remoteLeader).showing(shown);
+            Optional<ShownPosition> shown,
+            Optional<String> oldKey) {
+        Facts facts = facts(intent, given, holders, nodes, remoteLeader).showing(shown, oldKey);
         return CompletableFuture.supplyAsync(() -> planOnCurrentLedger(intent, facts), blocking);
     }
 
@@ -130,7 +131,7 @@ public final class Planning {
             Supplier<LinkedNodes> nodes,
             Optional<String> remoteLeader) {
         ChainProbe chain = Arguments.usage(() -> readers.probe(intent.key(), given, clock));
-        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant(), Optional.empty());
+        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant(), Optional.empty(), Optional.empty());
     }
 
     /**

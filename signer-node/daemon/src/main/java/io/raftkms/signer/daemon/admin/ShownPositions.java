@@ -5,6 +5,7 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.ShownPosition.OfKey;
 import io.raftkms.signer.admin.calls.AdminRoute;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.NullMarked;
  * Remembers the highest {@link ShownPosition} of each key. The Raft log has no entry for a key that is not enrolled, so
  * each member keeps a file. A position goes to every member that answers, and a plan asks all of them. Both need a majority,
  * so they meet in one member. A member of 0.3.1 answers, but keeps nothing.
+ *
+ * <p>A {@link ChainOrigin} names a file on one host, so only that member keeps it. The others get it when they ask.
  */
 @NullMarked
 public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKey> {
@@ -73,7 +76,7 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
         }
         // A member of 0.3.1 replies with its facts.
         return PeerCalls.SHOWN_POSITION
-                .ask(member, voter, own, ANSWER)
+                .ask(member, voter, own.from(null), ANSWER)
                 .handle((reply, failure) -> Optional.ofNullable(UnreadableException.caused(failure) ? own : reply));
     }
 
@@ -89,11 +92,15 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
         return heard.stream().reduce(own, ShownPositions::higher);
     }
 
+    /** The first origin counts. */
     private static OfKey higher(OfKey one, OfKey other) {
         Stream<ShownPosition> both =
                 Stream.concat(Stream.ofNullable(one.highest()), Stream.ofNullable(other.highest()));
         return new OfKey(
-                one.chainId(), one.publicKey(), ShownPosition.highest(both).orElse(null));
+                one.chainId(),
+                one.publicKey(),
+                ShownPosition.highest(both).orElse(null),
+                one.origin() == null ? other.origin() : one.origin());
     }
 
     private synchronized OfKey keep(OfKey offered) {
@@ -103,8 +110,8 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                 all.addAll(List.of(Json.LENIENT.readValue(Files.readAllBytes(file), OfKey[].class)));
             }
             OfKey highest =
-                    higher(all.stream().filter(offered::isSameKey).findFirst().orElse(offered), offered);
-            if (highest.highest() != null && !all.contains(highest)) {
+                    higher(offered, all.stream().filter(offered::isSameKey).findFirst().orElse(offered));
+            if ((highest.highest() != null || highest.origin() != null) && !all.contains(highest)) {
                 all.removeIf(offered::isSameKey);
                 all.add(highest);
                 DurableFiles.replace(file, Json.LENIENT.writeValueAsBytes(all));

@@ -296,7 +296,7 @@ public final class PeerCalls {
             jsonObject(ShownPosition.OfKey.class),
             jsonObject(ShownPosition.OfKey.class),
             Right.anyMember(),
-            new ShownPosition.OfKey("", "", null));
+            new ShownPosition.OfKey("", "", null, null));
 
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",

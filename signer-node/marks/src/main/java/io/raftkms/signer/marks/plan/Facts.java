@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  * @param remoteLeader the leader's name, unless the intent has arrived over the leader's own socket
  * @param asked when the intent arrived. What the chain lacked before that moment proves nothing
  * @param shown the highest position of any state file; empty at the submission, where the operator's override is unknown
+ * @param oldKey a key file with which Horcrux still signs, as the operator's command sees it
  */
 public record Facts(
         LedgerState ledger,
@@ -26,7 +27,8 @@ public record Facts(
         ChainProbe chain,
         Optional<String> remoteLeader,
         Instant asked,
-        Optional<ShownPosition> shown) {
+        Optional<ShownPosition> shown,
+        Optional<String> oldKey) {
     /** On the leader of a healthy cluster without a predecessor, for a validator with one node. */
     public static Facts of(LedgerState ledger, ChainProbe chain, Instant asked) {
         return new Facts(
@@ -37,6 +39,7 @@ public record Facts(
                 chain,
                 Optional.empty(),
                 asked,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -48,10 +51,10 @@ public record Facts(
     }
 
     public Facts with(LedgerState newer) {
-        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked, shown);
+        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked, shown, oldKey);
     }
 
-    public Facts showing(Optional<ShownPosition> position) {
-        return new Facts(ledger, home, holders, nodes, chain, remoteLeader, asked, position);
+    public Facts showing(Optional<ShownPosition> position, Optional<String> key) {
+        return new Facts(ledger, home, holders, nodes, chain, remoteLeader, asked, position, key);
     }
 }

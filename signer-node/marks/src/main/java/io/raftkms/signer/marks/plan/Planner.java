@@ -739,6 +739,12 @@ public final class Planner {
     }
 
     private Plan submit() {
+        if (facts.oldKey().isPresent() && state.filter(one -> !one.sealed()).isEmpty() && intent.mayAsk()) {
+            throw new CommandException(
+                    MessageCode.OLD_SIGNER_HAS_KEY,
+                    "Horcrux can still sign for " + key.chainId() + ", because this host has "
+                            + facts.oldKey().get());
+        }
         if (intent.has(Statement.IGNORE_HIGHER_STATE)
                 || (state.isEmpty() && after().enrolment() instanceof Enrolment.NewChain)) {
             bound.overridden(after().mark()).ifPresent(this::say);

@@ -69,6 +69,7 @@ class PlannerTest {
     private Holders holders = Holders.READY;
     private Optional<String> remoteLeader = Optional.empty();
     private Optional<ShownPosition> shown = Optional.empty();
+    private Optional<String> oldKey = Optional.empty();
     private long index;
 
     @BeforeEach
@@ -967,6 +968,20 @@ class PlannerTest {
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
     }
 
+    @Test
+    void noTakeOverWhileHorcruxHasTheShard() {
+        Intent stopped = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED);
+        oldKey = Optional.of("chain-1_shard.json");
+
+        assertThat(plan(Intent.takeOver(KEY, file(100)))).isEqualTo(new Plan.Ask(OLD_SIGNER_STOPPED));
+        assertThat(plan(stopped.at(Stage.DRY_RUN))).isInstanceOf(Plan.Submit.class);
+        assertRefused(stopped, MessageCode.OLD_SIGNER_HAS_KEY);
+        assertRefused(Intent.takeOver(KEY, NEW_CHAIN), MessageCode.OLD_SIGNER_HAS_KEY);
+
+        oldKey = Optional.empty();
+        carryOut(stopped);
+    }
+
     static Stream<Intent> marksFromAHeight() {
         return Stream.of(
                 Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), OLD_SIGNER_STOPPED),
@@ -1077,7 +1092,8 @@ class PlannerTest {
                         chain,
                         remoteLeader,
                         Instant.EPOCH,
-                        shown));
+                        shown,
+                        oldKey));
     }
 
     private void sealAt(long height) {

@@ -82,7 +82,7 @@ public record ChainAddition(
                     IncomingChain chain = old.isPresent() ? old.get().chain(id) : IncomingChain.named(id);
                     Step step = plan(chain, known, opened);
                     old.ifPresent(
-                            signer -> OldSignerPositions.show(run, step.wanted().key(), signer.statePlaces(id)));
+                            signer -> OldSignerPositions.show(run, step.wanted().key(), signer));
                     steps.add(step);
                 } catch (CommandException e) {
                     if (from == null) {
@@ -103,12 +103,12 @@ public record ChainAddition(
     }
 
     /** Adds what the node says, if the chain awaits a takeover. */
-    private static Added checked(Added chain, NodeCheck check, KnownChains known) {
+    private Added checked(Added chain, NodeCheck check, KnownChains known) {
         if (chain.next() == null || chain.recovering()) {
             return chain;
         }
         List<String> notes = new ArrayList<>(chain.notes());
-        check.warning(chain.chain())
+        check.warning(chain.chain(), from != null)
                 .ifPresent(advice -> notes.add(advice.at(known.file()).sentence()));
         return new Added(chain.chain(), chain.already(), chain.nodes(), notes, chain.next(), false);
     }

@@ -2,9 +2,12 @@ package io.raftkms.signer.operator.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.operator.keys.HorcruxConfiguration;
 import io.raftkms.signer.operator.text.Text;
+import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -73,10 +76,26 @@ final class HorcruxChains implements OldSigner {
     }
 
     @Override
-    public IncomingChain chain(String id) {
-        List<String> nodes = yaml.isVersion2()
+    public ChainOrigin origin(String id) {
+        return new ChainOrigin(keys.get(id).toString(), nodes(), keys.size() > 1);
+    }
+
+    @Override
+    public List<Integer> ports() {
+        return nodes().stream()
+                .flatMap(node -> IncomingChain.tcp(node).stream())
+                .map(ValidatorAddress.Tcp::port)
+                .toList();
+    }
+
+    private List<String> nodes() {
+        return yaml.isVersion2()
                 ? yaml.values("chain-nodes", "priv-val-addr")
                 : yaml.values("chainNodes", "privValAddr");
+    }
+
+    @Override
+    public IncomingChain chain(String id) {
         List<Path> stateFiles = Stream.of("_priv_validator_state.json", "_share_sign_state.json")
                 .map(end -> resolve("state/" + id + end, "chain-id"))
                 .filter(Files::exists)
@@ -85,9 +104,9 @@ final class HorcruxChains implements OldSigner {
                 id,
                 new IncomingChain.InFile(() -> GivenKey.ofFile(keys.get(id), threshold)),
                 IncomingChain.defaults(id),
-                keys.size() == 1 ? nodes : List.of(),
+                keys.size() == 1 ? nodes() : List.of(),
                 stateFiles,
-                notes(id, nodes));
+                notes(keys.size() == 1 ? id : Placeholder.CHAIN_ID));
     }
 
     private Path path(String key, String otherwise) {
@@ -102,7 +121,8 @@ final class HorcruxChains implements OldSigner {
         }
     }
 
-    private List<String> notes(String id, List<String> nodes) {
+    /** The same for all chains, so that they are printed once. */
+    private List<String> notes(Object id) {
         List<String> notes = new ArrayList<>();
         movedNote.ifPresent(notes::add);
         if (shards) {
@@ -115,8 +135,8 @@ final class HorcruxChains implements OldSigner {
             notes.add("If you take over with --state, first stop the node, and then Horcrux."
                     + " Give the state files of all cosigners.");
         }
-        if (!nodes.isEmpty()) {
-            notes.add("This cosigner dials " + String.join(", ", nodes) + ".");
+        if (!nodes().isEmpty()) {
+            notes.add("This cosigner dials " + String.join(", ", nodes()) + ".");
         }
         return notes;
     }

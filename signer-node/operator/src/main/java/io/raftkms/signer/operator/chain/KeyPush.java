@@ -203,14 +203,14 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
     }
 
     private Result confirmAndSend(PushPlan plan, boolean dryRun, boolean piped) {
-        if (!plan.items().isEmpty()) {
+        if (plan.needsConfirmation()) {
             list(plan);
         }
         plan.notes().forEach(err::println);
         err.flush();
         requireKnown(plan);
         if (!dryRun && !plan.items().isEmpty()) {
-            if (!yes) {
+            if (!yes && plan.needsConfirmation()) {
                 Comparison.instructions(plan.items().stream()
                                 .map(Item::to)
                                 .filter(one -> !(one.invited() && one.known()))

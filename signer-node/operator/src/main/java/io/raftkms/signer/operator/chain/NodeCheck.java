@@ -40,25 +40,43 @@ final class NodeCheck {
         this.time = run.connection().poller().start(ALL_CHAINS);
     }
 
-    /** Empty if a node has confirmed the id, or none could be asked. */
-    Optional<Advice> warning(ChainDefinition chain) {
+    /**
+     * Empty if a node has confirmed the id, or none could be asked.
+     *
+     * @param imported whether the id comes from an old signer, and so is not mistyped
+     */
+    Optional<Advice> warning(ChainDefinition chain, boolean imported) {
         RpcSources sources = RpcSources.of(chain);
+        Optional<Advice> sharedPort = sharedPort(chain).filter(any -> imported && sources.usesRelays());
         if (time.isOver() || sources.isEmpty() || (sources.usesRelays() && !hasRelay(sources))) {
-            return Optional.empty();
+            return sharedPort;
         }
         ChainRpc rpc = sources.reader(ChainReading.through(run.connection()), CALL);
         try {
             rpc.status();
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(rpc.otherChains().stream()
+            return sharedPort.or(() -> Optional.of(rpc.otherChains().stream()
                     .findFirst()
                     .map(other -> mismatch(chain.id(), other))
-                    .orElseGet(() -> unreadable(sources, e)));
+                    .orElseGet(() -> unreadable(sources, e))));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
+    }
+
+    /** No old signer records the RPC port of a node, so all chains of one host begin with the usual port. */
+    private Optional<Advice> sharedPort(ChainDefinition chain) {
+        return known.definitions().stream()
+                .filter(other -> !other.id().equals(chain.id()) && !other.removed())
+                .flatMap(other -> other.rpcPorts().stream())
+                .filter(chain.rpcPorts()::contains)
+                .findFirst()
+                .map(shared -> Advice.of(
+                        "Another chain has RPC port " + shared.port() + " too. Before the takeover, give this node's"
+                                + " port: ",
+                        Remedy.run("chain set").with(chain.id(), "--relay-rpc", Placeholder.PORT)));
     }
 
     /** Empty unless a change gives a relay another RPC port, on which the chain cannot be read. */

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.homes.KeyFileStep;
@@ -72,13 +73,14 @@ public final class NodeSteps {
     }
 
     /** The numbered steps from stopping the node up to, but without, starting it again. */
-    public String switchOver() {
+    public String switchOver(Optional<ChainOrigin> origin) {
         List<String> steps = new ArrayList<>();
         // StopOrder has the reason for this order.
-        steps.add("Stop the node. Wait until it has exited.");
-        steps.add("If the node uses a remote signer, stop that signer now. Disable its service, so that a reboot cannot"
-                + " bring it back. If it signs for other chains too, instead comment " + chain.id()
-                + " out in its configuration, and restart it.");
+        steps.add(
+                lines().size() > 1
+                        ? "Stop every node of this chain. Wait until they have exited."
+                        : "Stop the node. Wait until it has exited.");
+        steps.add(signerStep(origin));
         steps.add(KeyFileStep.of(network, chain.id()));
         List<String> settings = settings();
         steps.addAll(
@@ -97,6 +99,21 @@ public final class NodeSteps {
                 + IntStream.range(0, steps.size())
                         .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
                         .collect(Collectors.joining("\n"));
+    }
+
+    /** Horcrux's configuration has no chain ids. It signs for every chain whose key file it has, or has had since its start. */
+    String signerStep(Optional<ChainOrigin> origin) {
+        Optional<String> horcruxKey = origin.map(ChainOrigin::horcruxKey);
+        if (horcruxKey.isPresent()) {
+            return "On every cosigner of Horcrux, move the shard out of its home: " + horcruxKey.get()
+                    + "\nHorcrux signs for every chain whose shard it has. Also delete the nodes of " + chain.id()
+                    + " from its config.yaml.\nThen restart Horcrux, because it keeps the shard in memory. If no chain is"
+                    + " left, stop and disable it instead.";
+        }
+        return "If the node uses a remote signer, stop that signer now. Disable its service, so that a reboot cannot"
+                + " bring it back. If it signs for other chains too, instead comment " + chain.id()
+                + " out in its configuration, and restart it."
+                + (origin.isPresent() ? "" : " For Horcrux, move the chain's shard away from every cosigner first.");
     }
 
     public List<NodeLine> lines() {

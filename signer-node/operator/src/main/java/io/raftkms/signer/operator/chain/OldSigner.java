@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.chain;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.keys.HorcruxConfiguration;
 import java.nio.file.Files;
@@ -51,6 +52,11 @@ interface OldSigner {
             }
         }
         return ports;
+    }
+
+    /** What the takeover needs to know about this signer. */
+    default ChainOrigin origin(String id) {
+        return new ChainOrigin(null, chain(id).nodes(), false);
     }
 
     /** Every place that may show how far the key has signed. A copy is outdated, but still a lower bound. */

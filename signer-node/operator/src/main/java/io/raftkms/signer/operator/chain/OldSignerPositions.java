@@ -4,7 +4,9 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.FileKind;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.ShownPosition;
+import io.raftkms.signer.admin.api.ShownPosition.OfKey;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.marks.origin.SignedHeights;
@@ -13,30 +15,43 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells the cluster how far an old signer's directory says that a key has signed. The directory may be gone at the takeover. */
+/**
+ * Tells the cluster what an old signer's directory says about a key: how far it has signed, and for which nodes. The
+ * directory may be gone at the takeover.
+ */
 @NullMarked
 final class OldSignerPositions {
     private OldSignerPositions() {}
 
-    /** @param places where the old signer's state may be */
-    static void show(CommandRun run, KeyId key, List<Path> places) {
-        Optional<ShownPosition> highest = ShownPosition.highest(
-                places.stream().filter(Files::isRegularFile).flatMap(file -> read(run, file, key).stream()));
-        if (highest.isEmpty() || run.dryRun()) {
-            return;
+    static void show(CommandRun run, KeyId key, OldSigner signer) {
+        Optional<ShownPosition> highest = ShownPosition.highest(signer.statePlaces(key.chainId()).stream()
+                .filter(Files::isRegularFile)
+                .flatMap(file -> read(run, file, key).stream()));
+        OfKey found = OfKey.of(key, highest).from(signer.origin(key.chainId()));
+        if (!run.dryRun() && exchange(run, found).isEmpty() && highest.isPresent()) {
+            run.say("warning: this member is too old to remember that " + key.chainId() + " was signed up to "
+                    + highest.get().at() + ". If the chain is below that, take it over with --state");
         }
+    }
+
+    /** Empty if no member has imported the chain. */
+    static Optional<ChainOrigin> origin(CommandRun run, KeyId key) {
+        run.connection().awaitAnyLeader();
+        return exchange(run, OfKey.of(key, Optional.empty())).map(OfKey::origin);
+    }
+
+    /** Empty if the member runs 0.3.1. */
+    private static Optional<OfKey> exchange(CommandRun run, OfKey offered) {
         try {
-            run.connection().call(AdminRoute.SHOW_POSITION, ShownPosition.OfKey.of(key, highest));
+            return Optional.of(run.connection().call(AdminRoute.SHOW_POSITION, offered));
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
                 throw failed;
             }
-            run.say("warning: this member is too old to remember that " + key.chainId() + " was signed up to "
-                    + highest.get().at() + ". If the chain is below that, take it over with --state");
+            return Optional.empty();
         }
     }
 

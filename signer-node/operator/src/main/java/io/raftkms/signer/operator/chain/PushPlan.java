@@ -93,6 +93,10 @@ final class PushPlan implements AutoCloseable {
                         throw new CommandException(MessageCode.KEY_NOT_STORED, why + ". Nothing was sent");
                     });
         }
+        if (key.share().filter(share -> hasNewerShare(share, address)).isPresent()) {
+            notes.add("This member keeps its share of key " + address + ", which has replaced the given share.");
+            return;
+        }
         KeyHoldersReport.thresholdOf(reachable(), address)
                 .filter(present -> !present.equals(key.threshold()))
                 .ifPresent(present -> {
@@ -132,13 +136,31 @@ final class PushPlan implements AutoCloseable {
                 ownShare(key.share().get(), address);
                 lacking.remove(report.asked());
             }
-            if (!lacking.isEmpty()) {
+            if (!lacking.isEmpty() && key.share().isPresent()) {
+                // Without the key's address, so that it is printed once for many keys.
+                notes.add("Shares are missing on " + names(lacking) + ". Run this command there, with that member's"
+                        + " own share.");
+            } else if (!lacking.isEmpty()) {
                 notes.add("Key " + address + " is not on " + names(lacking) + " yet. "
                         + (key.threshold() == null
                                 ? "Add its device or file under [providers] there, and reload."
                                 : "Run this command there with --key and that member's own share."));
             }
         }
+    }
+
+    /** Whether the asked member has another share of the key, which is in use or fits those of all other members. */
+    private boolean hasNewerShare(KeyShare given, String address) {
+        return report.asked()
+                .holding(address)
+                .filter(own -> own.index() > 0 && !isShare(own, given))
+                .filter(own -> report.enrolled().contains(address) || allFit(report, given.publicKey(), own.threshold()))
+                .isPresent();
+    }
+
+    /** Whether a secret would leave this host, or this host would store a whole key. */
+    boolean needsConfirmation() {
+        return items.stream().anyMatch(item -> !item.to().equals(report.asked()) || !ownShares.contains(item.address()));
     }
 
     private void ownShare(KeyShare share, String address) {

@@ -3,9 +3,11 @@ package io.raftkms.signer.operator.chain;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.rpc.ChainReading;
@@ -41,7 +43,9 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
     public Result carryOut() {
         MemberConnection connection = run.connection();
         Optional<ChainDefinition> defined = definition(run.cluster());
-        NodeSteps steps = new NodeSteps(ResolvedChain.of(connection.configuration(), id, defined));
+        ResolvedChain resolved = ResolvedChain.of(connection.configuration(), id, defined);
+        NodeSteps steps = new NodeSteps(resolved);
+        Optional<ChainOrigin> origin = defined.flatMap(found -> OldSignerPositions.origin(run, found.key()));
         ChainReading chain =
                 ChainReading.of(connection, id, options.rpc(), run.environment().clock(), run::say);
         if (defined.isPresent() && steps.settings().isEmpty()) {
@@ -51,10 +55,16 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         String publicKey = options.publicKey() == null
                 ? defined.map(ChainDefinition::publicKey).orElse(null)
                 : options.publicKey();
-        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options, chain.hasRpc());
+        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options, chain.hasRpc(), origin);
+        ClusterReport status = connection.status();
+        origin.flatMap(new UnlinkedNodes(resolved, status.relays())::warning)
+                .ifPresent(warning ->
+                        run.say(warning.at(connection.configuration().file()).sentence()));
         // A node that is connected has the right settings already.
-        boolean connected = TakeOverProgress.isConnected(connection.status(), id);
-        String toDo = connected ? STOP_ONLY : steps.switchOver();
+        boolean connected = TakeOverProgress.isConnected(status, id);
+        String toDo = connected
+                ? STOP_ONLY + origin.map(known -> "\n" + steps.signerStep(origin)).orElse("")
+                : steps.switchOver(origin);
         EnrolmentReport enrolled =
                 enrolment.enrol(connected ? toDo : toDo + "\nStart the node when the key is enrolled.");
         Optional.ofNullable(enrolled.note()).ifPresent(note -> run.say("note: " + note));

@@ -32,6 +32,7 @@ import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.rpc.ChainReading;
 import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -58,6 +59,7 @@ public final class MarkChange {
     private Optional<StateImport> files = Optional.empty();
     private boolean filesAreOffered;
     private Optional<TmkmsStateFiles> left = Optional.empty();
+    private Optional<Path> oldKey = Optional.empty();
     private Optional<String> nodeSteps = Optional.empty();
     private Optional<Function<PlanReport.Question, Advice>> scripted = Optional.empty();
 
@@ -108,6 +110,12 @@ public final class MarkChange {
         return this;
     }
 
+    /** The old signer signs as long as it has this file. Each plan learns whether the file still exists. */
+    public MarkChange leaving(Optional<Path> key) {
+        oldKey = key;
+        return this;
+    }
+
     /** These steps are shown when the operator is told to stop the old signer. */
     public MarkChange showing(String steps) {
         nodeSteps = Optional.of(steps);
@@ -136,7 +144,7 @@ public final class MarkChange {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
                 left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
-        return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
+        return connection.call(AdminRoute.PLAN, request.finding(found, oldKey.filter(Files::exists)), PLAN);
     }
 
     /**
@@ -246,7 +254,7 @@ public final class MarkChange {
                     : new CommandException(MessageCode.NOT_CONFIRMED, "the answer was not \"stopped\"");
         }
         files.ifPresent(StateImport::requireUnchanged);
-        return "";
+        return Statement.STOPPED;
     }
 
     private Advice withOptions(PlanReport.Question question) {

@@ -20,8 +20,9 @@ final class PlanLoop {
     /** Longer than an election. */
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
-    /** The refusal of a wrong answer, by the name of each question that asks for a height. */
-    private static final Map<String, MessageCode> WRONG_HEIGHT = Map.of(
+    /** The refusal of a wrong answer, by the name of each question that is then asked again. */
+    private static final Map<String, MessageCode> WRONG_ANSWER = Map.of(
+            Statement.OLD_SIGNER_STOPPED.name(), MessageCode.OLD_SIGNER_HAS_KEY,
             Statement.CHAIN_HEIGHT.name(), MessageCode.NOT_CONFIRMED,
             Statement.HALTED_HEIGHT.name(), MessageCode.HALT_NOT_CONFIRMED);
 
@@ -124,9 +125,9 @@ final class PlanLoop {
         }
     }
 
-    /** Asks one question, and plans with the answer. Only the plan can tell that a height is mistyped. */
+    /** Asks one question, and plans with the answer. Only the plan can tell that the answer is wrong. */
     private Answered answer(PlanRequest request, PlanReport asking) {
-        MessageCode wrongHeight = WRONG_HEIGHT.get(asking.question().statement());
+        MessageCode wrongAnswer = WRONG_ANSWER.get(asking.question().statement());
         for (int attempt = 1; ; attempt++) {
             String typed = dialog.ask(asking);
             PlanRequest answered = request.answering(asking.question(), typed);
@@ -134,7 +135,7 @@ final class PlanLoop {
                 return new Answered(answered, dialog.plan(answered));
             } catch (CommandException refused) {
                 CommandException.Failure why = refused.failures().get(0);
-                if (why.code() != wrongHeight || typed.isEmpty() || attempt == TerminalQuestion.ATTEMPTS) {
+                if (why.code() != wrongAnswer || typed.isEmpty() || attempt == TerminalQuestion.ATTEMPTS) {
                     throw refused;
                 }
                 dialog.reject(why.detail());

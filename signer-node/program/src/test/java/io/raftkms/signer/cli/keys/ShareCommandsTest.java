@@ -3,6 +3,8 @@ package io.raftkms.signer.cli.keys;
 import static io.raftkms.signer.program.ShareScene.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.HorcruxShardFile;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
@@ -60,6 +62,34 @@ class ShareCommandsTest {
         assertThat(scene.fails(12, combine + " --passphrase-file @/key")).contains("RK-1209");
         scene.works(combine + " --passphrase-file @/pass");
         assertThat(scene.file("again")).hasSameBinaryContentAs(scene.file("key"));
+    }
+
+    @Test
+    void exportedShardsAreSharesOfTheSameKey() throws Exception {
+        scene.works("softsign export --format horcrux @/s/share-1.json @/one");
+        scene.works("softsign export --format horcrux @/s/share-3.json @/three");
+
+        List<KeyShare> shards = List.of(
+                HorcruxShardFile.parse(Files.readAllBytes(scene.file("one")), 2),
+                HorcruxShardFile.parse(Files.readAllBytes(scene.file("three")), 2));
+        assertThat(shards).extracting(KeyShare::index).containsExactly(1, 3);
+        assertThat(shards.get(0).publicKey())
+                .isEqualTo(scene.share("s/share-1.json").publicKey());
+        assertThat(Shares.combine(shards)).isPresent();
+        assertThat(Files.getPosixFilePermissions(scene.file("one")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        scene.fails(11, "softsign export --format horcrux @/s/share-2.json @/one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"key", "four/share-4.json", "empty"})
+    void whatHorcruxCannotUseIsNotExported(String file) {
+        scene.works("softsign split --threshold 2 --shares 4 @/key @/four");
+        scene.works("softsign empty-share --threshold 2 --public-key " + ShareScene.HORCRUX_KEY + " @/empty");
+
+        assertThat(scene.fails(12, "softsign export --format horcrux @/" + file + " @/shard"))
+                .contains(MessageCode.SHARE_NOT_EXPORTED.code());
+        assertThat(scene.file("shard")).doesNotExist();
     }
 
     @Test

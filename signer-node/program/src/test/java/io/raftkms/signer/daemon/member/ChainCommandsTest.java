@@ -4,15 +4,20 @@ import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
+import io.raftkms.signer.home.keys.PushedKeys;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.GivenKey;
 import io.raftkms.signer.operator.chain.KeyPush;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.program.ShareScene;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -23,6 +28,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -353,7 +359,7 @@ class ChainCommandsTest {
                     debugAddr: ""
                     """.replace("\n", "\r\n"));
             String member = members.get(i - 1);
-            printed = scene.works("chain add --from " + home + " --yes -c " + scene.file(member));
+            printed = scene.works("chain add --from " + home + " -c " + scene.file(member));
             assertThat(printed)
                     .contains("take-over horcrux-1 -c " + scene.file(member) + " --state "
                             + home.resolve("state/horcrux-1_share_sign_state.json"));
@@ -373,8 +379,19 @@ class ChainCommandsTest {
         soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
                 .contains("validators = [\"tcp://127.0.0.1:4\"]")
                 .doesNotContain("unusable"));
-        scene.works(
-                printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
+        String takeOver =
+                printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait";
+        assertThat(scene.run(takeOver).err()).contains(MessageCode.OLD_SIGNER_HAS_KEY.code());
+        Files.delete(directory.resolve("cosigner_3/horcrux-1_shard.json"));
+        scene.works(takeOver);
+
+        soon().untilAsserted(() -> works("cluster shares refresh"));
+        Path share = PushedKeys.directory(scene.configuration("a")).resolve(ShareScene.HORCRUX_ADDRESS + ".share");
+        works("chain add --from " + directory.resolve("cosigner_1"));
+        assertThat(ShareFile.parse(Files.readAllBytes(share)).shares(Optional.empty()))
+                .first()
+                .extracting(KeyShare::generation)
+                .isEqualTo(2L);
     }
 
     /** {@code --public-key} names only a key that a member has. */

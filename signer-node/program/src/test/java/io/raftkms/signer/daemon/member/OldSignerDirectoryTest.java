@@ -54,6 +54,7 @@ class OldSignerDirectoryTest {
             scene.works("chain add --from horcrux" + OPTIONS + scene.file("a"));
             Files.delete(tmkmsState);
             Files.delete(horcruxState);
+            Files.delete(directory.resolve("horcrux/h-1_priv_validator_key.json"));
             scene.stop("a");
 
             for (String chain : new String[] {"t-1", "h-1"}) {
