@@ -110,7 +110,8 @@ public final class LeaderVersionCheck implements ServerInterceptor {
 
     private CompletableFuture<Optional<Status>> ask(MemberId caller) {
         // In the context of the caller's call, the question would be canceled when a probe ends.
-        CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> askFacts.apply(caller), Context.ROOT::run)
+        CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(
+                        () -> askFacts.apply(caller), Context.ROOT::run)
                 .thenCompose(Function.identity());
         return answer.thenApply(facts -> {
             Optional<String> refusal = UpgradeFloor.check("member " + caller.name(), versionIn(facts));

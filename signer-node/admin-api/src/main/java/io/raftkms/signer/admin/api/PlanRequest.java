@@ -49,7 +49,8 @@ public record PlanRequest(
     public static PlanRequest of(String chainId, String publicKey, Wanted wanted, RpcAddresses given) {
         Nodes nodes = new Nodes(
                 given.texts(), Stream.ofNullable(given.authorities().pem()).toList());
-        return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of(), null, null);
+        return new PlanRequest(
+                chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of(), null, null);
     }
 
     public PlanRequest stating(Set<Statement> statements) {
@@ -64,7 +65,16 @@ public record PlanRequest(
     }
 
     public PlanRequest finding(Optional<ShownPosition> position, Optional<Path> key) {
-        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, replies, position.orElse(null), key.map(Path::toString).orElse(null));
+        return new PlanRequest(
+                chainId,
+                publicKey,
+                wanted,
+                nodes,
+                stage,
+                stated,
+                replies,
+                position.orElse(null),
+                key.map(Path::toString).orElse(null));
     }
 
     public PlanRequest at(Stage next) {

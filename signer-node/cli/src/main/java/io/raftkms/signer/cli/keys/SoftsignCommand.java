@@ -218,7 +218,8 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = {"-f", "--format"},
                 defaultValue = "json",
-                description = "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), as amino for gno.land, or as horcrux for a cosigner.")
+                description =
+                        "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), as amino for gno.land, or as horcrux for a cosigner.")
         private Form format;
 
         @Parameters(index = "0", paramLabel = "IN", description = "The key or share file, encrypted or not.")
@@ -235,7 +236,8 @@ public final class SoftsignCommand extends CommandGroup {
         void run() throws KeyFaultException {
             if (format == Form.HORCRUX) {
                 print(
-                        "exported " + in + " into " + out + ". The share's number is the cosigner's shardID. Two signers"
+                        "exported " + in + " into " + out
+                                + ". The share's number is the cosigner's shardID. Two signers"
                                 + " with the same key can double-sign. Before Horcrux gets the shard, run "
                                 + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
                                 + ", and import its state file on every cosigner",

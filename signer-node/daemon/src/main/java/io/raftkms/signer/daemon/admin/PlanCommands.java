@@ -90,7 +90,14 @@ public final class PlanCommands implements RouteGroup {
         KeyId key = intent.key();
         return highestShown(request, key)
                 .thenCompose(position -> ledger.planning()
-                        .prepare(intent, given, () -> holders(key), () -> ledger.nodes(key), remoteLeader, position, Optional.ofNullable(request.oldKey())))
+                        .prepare(
+                                intent,
+                                given,
+                                () -> holders(key),
+                                () -> ledger.nodes(key),
+                                remoteLeader,
+                                position,
+                                Optional.ofNullable(request.oldKey())))
                 .thenApply(planned -> PlanMessages.report(intent, planned));
     }
 

@@ -131,7 +131,16 @@ public final class Planning {
             Supplier<LinkedNodes> nodes,
             Optional<String> remoteLeader) {
         ChainProbe chain = Arguments.usage(() -> readers.probe(intent.key(), given, clock));
-        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant(), Optional.empty(), Optional.empty());
+        return new Facts(
+                member.ledger(),
+                home,
+                holders,
+                nodes,
+                chain,
+                remoteLeader,
+                clock.instant(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**

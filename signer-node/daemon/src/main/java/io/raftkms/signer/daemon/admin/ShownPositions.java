@@ -62,8 +62,9 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
     /** Passes a position on, and gives the highest that any member has. Fails with {@code NO_LEADER} without a majority. */
     CompletableFuture<OfKey> exchange(OfKey offered) {
         return answer(member.self(), offered).thenCompose(own -> {
-            List<CompletableFuture<Optional<OfKey>>> replies =
-                    member.group().voters().stream().map(voter -> ask(voter, own)).toList();
+            List<CompletableFuture<Optional<OfKey>>> replies = member.group().voters().stream()
+                    .map(voter -> ask(voter, own))
+                    .toList();
             return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
                     .thenApply(all -> highestOfMajority(
                             own, replies.stream().map(CompletableFuture::join).toList()));
@@ -109,8 +110,8 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
             if (!Files.notExists(file)) {
                 all.addAll(List.of(Json.LENIENT.readValue(Files.readAllBytes(file), OfKey[].class)));
             }
-            OfKey highest =
-                    higher(offered, all.stream().filter(offered::isSameKey).findFirst().orElse(offered));
+            OfKey highest = higher(
+                    offered, all.stream().filter(offered::isSameKey).findFirst().orElse(offered));
             if ((highest.highest() != null || highest.origin() != null) && !all.contains(highest)) {
                 all.removeIf(offered::isSameKey);
                 all.add(highest);

@@ -112,7 +112,12 @@ public final class TmkmsWatch {
                 .flatMap(PositionText::read)
                 .filter(last -> last.compareTo(at.get()) > 0)
                 .isPresent();
-        if (restored && own.stream().allMatch(key -> member.ledger().key(key).flatMap(KeyState::lowering).isEmpty())) {
+        if (restored
+                && own.stream()
+                        .allMatch(key -> member.ledger()
+                                .key(key)
+                                .flatMap(KeyState::lowering)
+                                .isEmpty())) {
             return;
         }
         if (before != null) {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class ShownPositionsTest {
     private static final OfKey NONE = new OfKey("c-1", "ab", null, null);
-    private static final OfKey AT_99 = new OfKey("c-1", "ab", ShownPosition.of(HeightRoundStep.endOf(99), "old.json"), null);
+    private static final OfKey AT_99 =
+            new OfKey("c-1", "ab", ShownPosition.of(HeightRoundStep.endOf(99), "old.json"), null);
 
     @Test
     void oneMemberOfAMajorityIsEnoughToKnowAPosition() {

@@ -119,7 +119,8 @@ class PeerCallsTest {
                 .isEqualToIgnoringWhitespace(
                         "store-page {\"chain_id\":\"c-1\",\"from\":1,\"marks\":\".\",\"time_ms\":2,\"misses\":[]}");
         assertThat(sent(PeerCalls.SHOWN_POSITION, new ShownPosition.OfKey("c-1", "ab", null, null)))
-                .isEqualToIgnoringWhitespace("shown {\"chain_id\":\"c-1\",\"public_key\":\"ab\",\"highest\":null,\"origin\":null}");
+                .isEqualToIgnoringWhitespace(
+                        "shown {\"chain_id\":\"c-1\",\"public_key\":\"ab\",\"highest\":null,\"origin\":null}");
         assertThat(member.statusCalls).hasSameSizeAs(PeerCalls.ALL);
     }
 

@@ -154,13 +154,15 @@ final class PushPlan implements AutoCloseable {
         return report.asked()
                 .holding(address)
                 .filter(own -> own.index() > 0 && !isShare(own, given))
-                .filter(own -> report.enrolled().contains(address) || allFit(report, given.publicKey(), own.threshold()))
+                .filter(own ->
+                        report.enrolled().contains(address) || allFit(report, given.publicKey(), own.threshold()))
                 .isPresent();
     }
 
     /** Whether a secret would leave this host, or this host would store a whole key. */
     boolean needsConfirmation() {
-        return items.stream().anyMatch(item -> !item.to().equals(report.asked()) || !ownShares.contains(item.address()));
+        return items.stream()
+                .anyMatch(item -> !item.to().equals(report.asked()) || !ownShares.contains(item.address()));
     }
 
     private void ownShare(KeyShare share, String address) {

@@ -61,7 +61,13 @@ final class TakeOverEnrolment {
     private List<Path> files;
 
     /** @param publicKey null for the only key of a chain in the member's file */
-    TakeOverEnrolment(CommandRun run, String id, @Nullable String publicKey, TakeOverOptions options, boolean hasRpc, Optional<ChainOrigin> origin) {
+    TakeOverEnrolment(
+            CommandRun run,
+            String id,
+            @Nullable String publicKey,
+            TakeOverOptions options,
+            boolean hasRpc,
+            Optional<ChainOrigin> origin) {
         this.run = run;
         this.id = id;
         this.publicKey = publicKey;

@@ -42,7 +42,8 @@ class NodeStepsTest {
                 .containsExactly("tcp://127.0.0.1:27101", "tcp://0.0.0.0:26659");
         assertThat(steps.switchOver(Optional.empty()))
                 .containsPattern(files + "priv_validator_key.json and \\w+/priv_validator_state.json");
-        assertThat(steps.switchOver(Optional.empty()).contains("allowed_kms_pubkeys")).isEqualTo("gno.land".equals(network));
+        assertThat(steps.switchOver(Optional.empty()).contains("allowed_kms_pubkeys"))
+                .isEqualTo("gno.land".equals(network));
     }
 
     @Test

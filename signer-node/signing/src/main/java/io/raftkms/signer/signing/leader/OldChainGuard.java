@@ -42,7 +42,9 @@ final class OldChainGuard {
     synchronized boolean refuses(KeyState key, String node, long height, boolean votesForBlock, long nowNanos) {
         long mark = key.mark().height();
         Lowering lowering = key.lowering().orElse(null);
-        if (lowering == null || key.pause().isPresent() || mark >= lowering.from().height()) {
+        if (lowering == null
+                || key.pause().isPresent()
+                || mark >= lowering.from().height()) {
             return false;
         }
         if (height - mark <= NEAR) {
