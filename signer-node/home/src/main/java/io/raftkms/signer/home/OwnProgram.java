@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The Java runtime of this program, and the command line to start it again. */
+@NullMarked
 public final class OwnProgram {
     /**
      * Index of starttime, in clock ticks since boot, among the fields of {@code /proc/PID/stat} after the command's

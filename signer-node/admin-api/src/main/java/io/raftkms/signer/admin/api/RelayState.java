@@ -29,7 +29,12 @@ public record RelayState(
      * @param problem the warning about it; null if there is none
      * @param next what to do about the problem; may be null
      */
-    public record Member(String address, String name, String stage, String problem, String next) {}
+    public record Member(
+            String address,
+            @Nullable String name,
+            @Nullable String stage,
+            @Nullable String problem,
+            @Nullable String next) {}
 
     /**
      * @param state as in {@code LinkFacts}

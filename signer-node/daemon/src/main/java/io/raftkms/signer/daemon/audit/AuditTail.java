@@ -149,7 +149,7 @@ public record AuditTail(
                     olderBytes = line.fields().path(AuditWriter.OLDER_BYTES).asLong();
                 }
             } catch (AuditFormatException e) {
-                note(raw, e.getMessage());
+                note(raw, String.valueOf(e.getMessage()));
             }
         }
 

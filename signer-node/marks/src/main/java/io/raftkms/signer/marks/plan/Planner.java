@@ -365,6 +365,9 @@ public final class Planner {
         if (!watches) {
             guard();
         }
+        if (intent.takeOver() && intent.isFirstPlan() && warnsOfFileFarAbove() && intent.lacks(Statement.ACCEPT_HALT)) {
+            return new Plan.Ask(Statement.ACCEPT_HALT);
+        }
         if (intent.lacks(Statement.OLD_SIGNER_STOPPED)) {
             return new Plan.Ask(Statement.OLD_SIGNER_STOPPED);
         }
@@ -429,6 +432,18 @@ public final class Planner {
         bound.above(after().mark())
                 .ifPresent(
                         shown -> rehearse(new Command.Raise(key, Claims.floor(shown.at())), MessageCode.RAISE_REFUSED));
+    }
+
+    /** After a rollback, such a file is the only safe mark. But the file of tmkms may just as well be of another chain. */
+    private boolean warnsOfFileFarAbove() {
+        long mark = after().mark().height();
+        Optional<Long> farBelow = intent.has(Statement.IGNORE_RPC) || !changesKey()
+                ? Optional.empty()
+                : guards.height().filter(newest -> newest > 0 && mark - newest > TakeOverChecks.NEAR);
+        farBelow.ifPresent(newest -> say("warning: the state file is at height " + mark + ", but RPC shows "
+                + key.chainId() + " at height " + newest + ". Unless the chain was rolled back or that node is behind,"
+                + " the file belongs to another chain. The validator misses every block up to the file's height."));
+        return farBelow.isPresent();
     }
 
     /** A state file of another chain would stop a healthy validator, so a terminal asks before a great lift. */

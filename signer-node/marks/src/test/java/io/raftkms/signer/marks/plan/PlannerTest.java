@@ -1029,6 +1029,15 @@ class PlannerTest {
     }
 
     @Test
+    void takeOverAsksBeforeItUsesAFileFarAboveTheChain() {
+        Intent far = Intent.takeOver(KEY, file(26_000), OLD_SIGNER_STOPPED);
+
+        assertThat(plan(far)).isEqualTo(new Plan.Ask(Statement.ACCEPT_HALT));
+        carryOut(answer(far, Statement.ACCEPT_HALT, ""));
+        assertThat(state().mark().height()).isEqualTo(26_000);
+    }
+
+    @Test
     void loweringHidesNoFileFromTheReturnOfASealedKey() {
         apply(new Command.Enrol(KEY, floor(26_000), true));
         apply(new Command.Lower(KEY, HeightRoundStep.endOf(8), true, "mistyped"));

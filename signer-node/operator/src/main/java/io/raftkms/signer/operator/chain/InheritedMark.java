@@ -8,8 +8,10 @@ import io.raftkms.signer.marks.origin.HomeOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /** Finds the command that enrolls a key from a lost cluster. {@link FirstMarks} refuses a takeover of such a key. */
+@NullMarked
 final class InheritedMark {
     private InheritedMark() {}
 
