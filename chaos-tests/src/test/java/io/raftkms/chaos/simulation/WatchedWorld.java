@@ -17,6 +17,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.report.ChainFacts;
+import io.raftkms.signer.admin.report.ClusterHealth;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.LinkFacts;
@@ -25,7 +26,6 @@ import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.ProcedureFacts;
 import io.raftkms.signer.admin.report.RelayReport;
-import io.raftkms.signer.admin.report.SampleHealth;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.marks.origin.FirstMarks;
@@ -122,8 +122,9 @@ final class WatchedWorld {
                         false))
                 .toList();
         List<KeyReport> keys = LedgerReport.keys(world.leader.ledger);
-        ClusterReport report = new ClusterReport(
-                true, null, null, "c", "a", "a", 1, 1, 1, all, keys, List.of(), SampleHealth.HEALTHY, null);
+        ClusterHealth healthy = ClusterHealth.of(Optional.empty());
+        ClusterReport report =
+                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, all, keys, List.of(), healthy, null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }
 
