@@ -65,8 +65,9 @@ class DurableVoteRpcTest {
         for (int i = 0; i < 5; i++) {
             long callId = i;
             // Retry, because with such short election timeouts leadership may change in between on a busy machine.
+            // Ratis may then never answer, so the wait must outlast an attempt, which ends after 20 s.
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
+                    .atMost(70, TimeUnit.SECONDS)
                     .ignoreExceptions()
                     .untilAsserted(() -> RatisLog.submit(awaitLeader(), callId));
         }
