@@ -20,6 +20,7 @@ final class Readers {
 
     /** Classes that need no decoder, each with the reason. */
     static final Map<String, String> OUTSIDE = Map.ofEntries(
+            entry("consensus.ratis.LeaderVersionCheck", "gives a member's facts to Jackson, and matches one field"),
             entry("consensus.ratis.SerialVoteFile", "discards the bytes that it reads"),
             entry("consensus.storage.DurableFiles", "copies and forces files, whatever is in them"),
             entry("consensus.storage.SavedFile", "hands the bytes to SavedText, which the readers of text use"),

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.signer.admin.report.ProblemReport;
+import io.raftkms.signer.operator.relay.Dialing;
 import io.raftkms.signer.operator.relay.RelayStatus;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
 import io.raftkms.signer.operator.text.Table;
@@ -55,7 +56,7 @@ final class RelayStatusText {
     }
 
     private static String node(Chain chain) {
-        if (chain.dialing() == RelayStatus.Dialing.INACTIVE) {
+        if (chain.dialing() == Dialing.INACTIVE) {
             return "not dialed: the chain is prepared, or has left the cluster";
         }
         return (chain.connected() ? "connected" : "not connected") + " (" + chain.state() + ")";

@@ -54,15 +54,6 @@ public record RelayStatus(
         List<Member> members,
         List<Chain> chains,
         List<ProblemReport> problems) {
-    /** Whether the relay dials a node. */
-    public enum Dialing {
-        ACTIVE,
-        /** The chain is prepared or moved out. */
-        INACTIVE,
-        /** The relay does not run, or runs a newer release with other states of links. */
-        UNKNOWN
-    }
-
     /**
      * One node of a chain.
      *

@@ -41,8 +41,8 @@ class RelayStatusTest {
         assertThat(status.admitted()).isTrue();
         assertThat(status.chains())
                 .containsExactly(
-                        new Chain("one", NODE, RelayStatus.Dialing.ACTIVE, LinkState.ADMITTED),
-                        new Chain("two", "tcp://127.0.0.1:27200", RelayStatus.Dialing.INACTIVE, null));
+                        new Chain("one", NODE, Dialing.ACTIVE, LinkState.ADMITTED),
+                        new Chain("two", "tcp://127.0.0.1:27200", Dialing.INACTIVE, null));
         assertThat(new String(AdminJson.compact(status), StandardCharsets.UTF_8))
                 .startsWith("{\"verdict\":\"OK\",")
                 .contains(

@@ -265,7 +265,7 @@ class DoctorCommandTest {
         }
         Files.deleteIfExists(home.data("admin.sock"));
 
-        try (AdminAnswers member = running("00")) {
+        try (AdminAnswers member = running("11".repeat(32))) {
             CommandRun run = doctor();
 
             assertThat(run.exitCode()).isNotZero();

@@ -40,13 +40,13 @@ class WrongMemberTest {
             admin.server.listenSocket(admin.socket);
             admin.member.follow(FakeMember.B, 1);
 
-            int exitCode = run("state init -c homes/a/raftkms.toml --chain-id chain-1 --new-chain");
+            int exitCode = run("state lower -c homes/a/raftkms.toml --chain-id chain-1 --height 5");
 
             assertThat(exitCode).as(err.toString()).isEqualTo(15);
             assertThat(err.toString())
                     .startsWith("RK-1502 ")
-                    .contains("member b is the leader", "on b: raftkms state init -c ", "homes/b/raftkms.toml")
-                    .contains(" --chain-id chain-1 --new-chain");
+                    .contains("member b is the leader", "on b: raftkms state lower -c ", "homes/b/raftkms.toml")
+                    .contains(" --chain-id chain-1", " --height 5");
             assertThat(admin.member.submitted).isEmpty();
         }
     }

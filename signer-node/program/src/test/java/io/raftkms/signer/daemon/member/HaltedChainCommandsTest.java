@@ -129,8 +129,9 @@ class HaltedChainCommandsTest {
                 members.configuration(name).home().resolve(TestMembers.CHAIN + "_priv_validator_state.json"),
                 "{\"height\":\"99\",\"round\":\"0\",\"step\":1,\"block_id\":null}");
 
-        run(0, "state init --height 23");
-        run(0, "state init --height 23");
+        assertThat(run(22, "state init --height 23")).contains("RK-2516");
+        run(0, "state init --height 95");
+        run(0, "state init --height 95");
 
         assertThat(state().mark()).isEqualTo(new HeightRoundStep(99, 0, Step.PREVOTE));
     }

@@ -259,13 +259,13 @@ class KeyPushTest {
         assertThat(run("chain push --yes --dry-run").err()).contains("RK-1231");
         assertThat(run("chain push --yes").err()).contains("RK-1231", "d is a new receiver");
         assertThat(file("d", whole, ".key")).doesNotExist();
-        Run pushed =
-                run("chain push --yes --to " + holders(key).holders().get(3).fingerprint());
+        String host = holders(key).holders().get(3).hostFingerprint();
+        Run pushed = run("chain push --yes --to " + host);
         assertThat(holders(key).holders().get(3).known()).isTrue();
         assertThat(pushed.exitCode()).as(pushed.err()).isZero();
         assertThat(pushed.out()).contains("d has stored 3 key files", "Run 2 of these commands");
         for (String name : List.of("a", helper)) {
-            String repair = "cluster shares repair d -c " + scene.file(name);
+            String repair = "cluster shares repair d -c " + scene.file(name) + " --to " + host;
             assertThat(pushed.out()).contains("on " + name + ": raftkms " + repair + "\n");
             scene.works(repair);
         }
