@@ -65,9 +65,8 @@ class DurableVoteRpcTest {
         for (int i = 0; i < 5; i++) {
             long callId = i;
             // Retry, because with such short election timeouts leadership may change in between on a busy machine.
-            // Ratis may then never answer, so the wait must outlast an attempt, which ends after 20 s.
             Awaitility.await()
-                    .atMost(70, TimeUnit.SECONDS)
+                    .atMost(20, TimeUnit.SECONDS)
                     .ignoreExceptions()
                     .untilAsserted(() -> RatisLog.submit(awaitLeader(), callId));
         }
@@ -203,7 +202,8 @@ class DurableVoteRpcTest {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             customized.incrementAndGet();
-            return builder;
+            // A leader ignores a follower whose replies lack this interceptor's header.
+            return builder.intercept(new FsyncedReplies(() -> Long.MAX_VALUE, Runnable::run));
         });
         RecordedFailStop failStop = new RecordedFailStop();
         failStops.add(failStop);
