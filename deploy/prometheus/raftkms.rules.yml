@@ -155,6 +155,18 @@ groups:
         annotations:
           summary: "{{ $labels.chain }}: the validator is missing {{ $value | humanizePercentage }} of the blocks, and can be jailed. Run `sudo raftkms chain missed {{ $labels.chain }}` to see why."
 
+      # Needs RPC and x/slashing. It fires without delay, because a strict window can be used up in minutes.
+      # The status has the same limit. The alert ends 5 minutes after the chain's count has stopped rising.
+      - alert: RaftkmsNearJail
+        expr: >-
+          max by (job, chain) (raftkms_slashing_jail_seconds)
+          and max by (job, chain) (raftkms_slashing_missed_blocks / raftkms_slashing_allowed_blocks) >= 0.25
+          and max by (job, chain) (raftkms_slashing_missed_blocks - min_over_time(raftkms_slashing_missed_blocks[5m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: the validator has missed a quarter or more of the blocks that the chain allows, and can be jailed in {{ $value | humanizeDuration }}. Run `sudo raftkms status` to see the cause and the fix."
+
       # The range bridges a change of the leader, and the moments in which a failing node answers.
       - alert: RaftkmsRpcFailing
         expr: >-

@@ -122,6 +122,15 @@ final class Signers implements AutoCloseable {
                 wanted);
     }
 
+    /** Waits until the status shows this standing with x/slashing, and returns the chain's field {@code slashing}. */
+    JsonNode awaitStanding(String standing) {
+        URI page = URI.create("http://127.0.0.1:" + places.get(0).ports().http() + "/api/status");
+        return Waiting.until(
+                "the standing " + standing,
+                () -> JSON.readTree(HttpGet.of(http, page, CALL).body()).at("/chains/0/slashing"),
+                slashing -> slashing.path("standing").asText().equals(standing));
+    }
+
     private String status(String... options) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("cluster", "status"));
         words.addAll(List.of(options));

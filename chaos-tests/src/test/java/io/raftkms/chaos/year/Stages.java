@@ -76,17 +76,25 @@ final class Stages {
 
     /** The node is down until the validator is jailed. It returns without any work on the cluster. */
     String jail() throws IOException, InterruptedException {
+        long earlierMisses = chain.standing().missed();
+        long jailed = chain.height();
         node.stop();
         awaitState(NO_NODE);
+        long predicted = signers.awaitStanding("missing").path("jail_block").asLong();
         Waiting.until("the jail", chain::power, power -> power == 0);
+        // A validator leaves the set two blocks after the block that jails it.
+        while (chain.precommit(jailed + 2) != Precommit.NOT_IN_SET) {
+            jailed++;
+        }
+        assertThat(jailed).as("the block of the jail").isBetween(predicted, predicted + earlierMisses);
+        signers.awaitStanding("jailed");
         jailedUntil = chain.standing().jailedUntil();
         assertThat(jailedUntil).as("the end of the jail").isAfter(Instant.EPOCH);
-        long jailed = chain.height();
         node.start();
         chain.awaitOurNode();
         awaitState(NOT_IN_SET);
         chain.unjail();
-        return "jailed at height " + jailed + ", unjailed: " + reentry();
+        return "jailed at height " + jailed + " (predicted: " + predicted + "), unjailed: " + reentry();
     }
 
     /** The validator loses its stake except for less than one unit of power, and gets it back. */
@@ -95,6 +103,7 @@ final class Stages {
         chain.unbond(chain.power());
         Waiting.until("a validator set without us", chain::power, power -> power == 0);
         awaitState(NOT_IN_SET);
+        signers.awaitStanding("inactive");
         chain.delegate(SdkChain.OUR_POWER);
         return "inactive, then active again: " + reentry();
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param keys the enrolled keys that are not sealed
  * @param otherChain a node that reports another chain id, if that is part of the trouble
  * @param recent null before a commit was read
+ * @param slashing of those keys whose record in x/slashing is known and current
  */
 public record ChainObservation(
         String chainId,
@@ -33,12 +34,14 @@ public record ChainObservation(
         List<KeyObservation> keys,
         @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain,
         NodeFacts nodes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Tally recent) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Tally recent,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<JailDistance> slashing) {
     /** How many of the last {@code checked} blocks lack the validator's vote, whichever leader has read them. */
     public record Tally(long missed, long checked) {}
 
     public ChainObservation {
         keys = keys == null ? List.of() : List.copyOf(keys);
+        slashing = slashing == null ? List.of() : List.copyOf(slashing);
     }
 
     /** Without a tally. */
@@ -64,6 +67,7 @@ public record ChainObservation(
                 keys,
                 otherChain,
                 nodes,
+                null,
                 null);
     }
 
@@ -76,6 +80,15 @@ public record ChainObservation(
         long missed = Collections.frequency(marks, BlockMark.MISSED);
         Tally tally = new Tally(
                 missed, missed + marks.stream().filter(BlockMark::hasVote).count());
+        return with(tally, slashing);
+    }
+
+    /** The same observation, with these distances to jail. */
+    public ChainObservation with(List<JailDistance> distances) {
+        return with(recent, distances);
+    }
+
+    private ChainObservation with(Tally tally, List<JailDistance> distances) {
         return new ChainObservation(
                 chainId,
                 height,
@@ -87,7 +100,8 @@ public record ChainObservation(
                 keys,
                 otherChain,
                 nodes,
-                tally);
+                tally,
+                distances);
     }
 
     /** For a chain of whose nodes nothing else is known. */

@@ -3,6 +3,7 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,8 +25,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Assessment {
-    /** A chain that gets no vote at all comes before one whose votes are late. */
+    /** Chains that lose votes are ordered by their time to jail. Without one, getting no vote at all comes before late votes. */
     static final Comparator<ChainStatus> MOST_URGENT = Comparator.comparing((ChainStatus chain) -> !chain.losesVotes())
+            .thenComparingLong(Assessment::millisToJail)
             .thenComparing(chain -> chain.losesVotes() && chain.missesBlocks());
 
     private final ClusterReport report;
@@ -43,6 +45,13 @@ public final class Assessment {
         this.connections = new Connections(report.self(), report.members());
         this.relays = RelayReport.newest(report.members());
         ChainEvidence.all(report, keys).forEach(chain -> judges.put(chain.id(), new ChainJudge(report, chain)));
+    }
+
+    private static long millisToJail(ChainStatus chain) {
+        return Optional.ofNullable(chain.slashing())
+                .filter(any -> chain.losesVotes())
+                .map(JailDistance::jailInMs)
+                .orElse(Long.MAX_VALUE);
     }
 
     public KeyTable keys() {

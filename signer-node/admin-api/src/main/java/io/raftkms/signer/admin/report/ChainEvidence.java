@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.admin.report.KeyTable.Row;
@@ -234,6 +235,19 @@ record ChainEvidence(
                 .filter(key -> rpcTrouble().isEmpty())
                 .flatMap(key -> observed.flatMap(chain -> chain.key(key.address())).stream())
                 .toList();
+    }
+
+    /** The chain's own count for a key; empty if the node that is read may be stuck, because its count is old then. */
+    Optional<JailDistance> jail(KeyObservation key) {
+        return observed.filter(any -> seesNewestBlock()).stream()
+                .flatMap(chain -> chain.slashing().stream())
+                .filter(distance -> distance.address().equals(key.address()))
+                .findFirst();
+    }
+
+    /** Of the key in use that is nearest to jail. */
+    Optional<JailDistance> jail() {
+        return observedKeys().stream().flatMap(key -> jail(key).stream()).min(JailDistance.NEAREST_FIRST);
     }
 
     /** Why the leader cannot read the chain; empty if it can, and for a chain without RPC. */

@@ -10,10 +10,12 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.ChainObservation.Tally;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
@@ -95,6 +97,7 @@ final class ChainJudge {
     /** Differs between chains that must not form a group: that would hide a step, a measured cause, or a warning against wiping a node. */
     String variant() {
         return status().reason() + " " + neededVote().isPresent() + " " + status().losesVotes() + " "
+                + chain.jail().filter(jail -> !jail.inSet()).map(JailDistance::standing)
                 + status().remedies().stream()
                         .map(step -> step.action() + step.optional())
                         .toList()
@@ -138,7 +141,7 @@ final class ChainJudge {
 
     private ChainStatus judge() {
         Optional<ChainTrouble> trouble = trouble();
-        Optional<Problem> why = trouble.map(found -> report.complete(found.why()));
+        Optional<Problem> why = trouble.map(found -> report.complete(withJail(found.why())));
         Optional<Tally> commits = tally();
         ChainState state = trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING);
         String reason =
@@ -180,7 +183,15 @@ final class ChainJudge {
                 waits,
                 verdict(state, reason, waits) == Verdict.DOWN
                         && !why.map(misses::votesAgain).orElse(false),
-                misses.measured().map(Miss::cause).orElse(null));
+                misses.measured().map(Miss::cause).orElse(null),
+                chain.jail().orElse(null));
+    }
+
+    private Problem withJail(Problem why) {
+        return chain.jail()
+                .filter(jail -> jail.inSet() && (jail.missed() > 0 || !losesNoVote(why)))
+                .map(jail -> why.and("; " + jail.sentence(), why.advice()))
+                .orElse(why);
     }
 
     /** Includes the blocks of earlier leaders, as the web UI's strip does. */
@@ -373,15 +384,10 @@ final class ChainJudge {
                 .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
                 .findFirst()
                 .map(key -> {
-                    String headline =
-                            "the validator of " + chain.id() + " is not in the validator set (jailed or inactive)";
-                    Advice unjail = chain.inUse().stream()
-                            .filter(one -> one.address().equals(key.address()))
-                            .findFirst()
-                            .map(requests::nextStep)
-                            .orElseThrow()
-                            .outsideTheSet(
-                                    key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
+                    Optional<JailDistance> jail = chain.jail(key);
+                    String headline = "the validator of " + chain.id() + " is "
+                            + jail.map(JailDistance::sentence).orElse("not in the validator set (jailed or inactive)");
+                    Advice unjail = jail.map(this::wayBack).orElseGet(() -> wayBack(key));
                     Problem why = first.map(ChainTrouble::why)
                             .map(also -> also.code()
                                     .because(
@@ -405,6 +411,31 @@ final class ChainJudge {
                             first.flatMap(ChainTrouble::reason),
                             nodes.orWrongKey(why));
                 });
+    }
+
+    private Advice wayBack(JailDistance jail) {
+        if (jail.is(Standing.TOMBSTONED)) {
+            return Advice.of(
+                    "its key has signed twice, and can never return. Find the second signer before you create another"
+                            + " validator; see docs/troubleshoot.md#another-signer-uses-the-key");
+        }
+        if (!jail.is(Standing.JAILED)) {
+            return Advice.of("it is not jailed, and needs more stake");
+        }
+        return jail.jailedUntil() == null
+                ? Advice.of("send its unjail transaction").then(Remedy.unjail(chain.id()))
+                : Advice.of("send its unjail transaction after that time")
+                        .then(Remedy.unjail(chain.id()).asOptional());
+    }
+
+    /** For a chain that does not say why the key is outside the set. */
+    private Advice wayBack(KeyObservation key) {
+        return chain.inUse().stream()
+                .filter(one -> one.address().equals(key.address()))
+                .findFirst()
+                .map(requests::nextStep)
+                .orElseThrow()
+                .outsideTheSet(key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
     }
 
     /** If the chain needs these votes, there is no commit from which they could be missing. */

@@ -3,6 +3,7 @@ package io.raftkms.signer.admin.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,7 @@ import java.util.Objects;
  * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
  * @param losesVotes whether the chain is {@code DOWN} for a fault that costs votes now, or may do so
  * @param missedCause the measured cause of most of the latest misses, while blocks are missed; else absent from the JSON
+ * @param slashing the distance to jail; absent from the JSON unless it is known and current
  */
 public record ChainStatus(
         String chainId,
@@ -56,7 +58,8 @@ public record ChainStatus(
         String code,
         boolean waits,
         boolean losesVotes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String missedCause) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String missedCause,
+        @JsonInclude(JsonInclude.Include.NON_NULL) JailDistance slashing) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;

@@ -48,7 +48,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
 
     /** A typical miss, while blocks are missed. Empty if it belongs to an earlier outage. */
     Optional<Miss> measured() {
-        return within(MissTroubles::span);
+        return within(this::span);
     }
 
     private Optional<Miss> within(ToLongFunction<KeyObservation> newestBlocks) {
@@ -68,15 +68,22 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** Over how many of the newest blocks the present losses extend. */
-    private static long span(KeyObservation key) {
+    private long span(KeyObservation key) {
         return missesOften(key) ? key.blocksSeen() : key.missedInARow();
     }
 
-    private static boolean missesOften(KeyObservation key) {
+    private boolean missesOften(KeyObservation key) {
         return key.blocksSeen() >= TELLING_BLOCKS
-                && 100 * key.missed() >= MISSED_PERCENT * key.blocksSeen()
+                && (100 * key.missed() >= MISSED_PERCENT * key.blocksSeen() || headsForJail(key))
                 && key.gaps() >= RECURRING_GAPS
                 && key.presentInARow() < TELLING_BLOCKS;
+    }
+
+    /** A chain with a strict window jails at a lower ratio. */
+    private boolean headsForJail(KeyObservation key) {
+        return chain.jail(key)
+                .filter(jail -> jail.near() && key.missed() * jail.window() >= jail.allowed() * key.blocksSeen())
+                .isPresent();
     }
 
     private Optional<ChainTrouble> trouble() {
@@ -92,7 +99,7 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
                 often ? 2 * key.signedButMissing() >= key.missed() : key.signedButMissingInARow() >= MISSED_IN_A_ROW;
         String validator = "the validator of " + chain.id();
         String cause = validator + " missed " + (often ? key.missed() + " of " : "") + "the last " + span(key)
-                + " blocks, and can be jailed"
+                + " blocks" + (chain.jail(key).isEmpty() ? ", and can be jailed" : "")
                 + measured().map(miss -> ": " + miss.explanation()).orElse("");
         String advice = measured()
                 .map(this::advice)

@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissCause;
@@ -181,6 +182,61 @@ class LostVotesTest {
 
         assertThat(report.verdict().cause())
                 .isEqualTo(report.chain("chain-2").orElseThrow().cause());
+    }
+
+    @Test
+    void chainsThatLoseVotesAreOrderedByTheirTimeToJail() {
+        ClusterReport report = new SampleCluster(4)
+                .stopNode("chain-1")
+                .nearJail("chain-2", 3000)
+                .nearJail("chain-3", 60)
+                .report();
+
+        assertThat(report.overview().problems())
+                .map(ProblemReport::chainId)
+                .containsExactly("chain-3", "chain-2", "chain-1");
+        assertThat(report.overview().problems().get(0).cause())
+                .endsWith(report.chain("chain-3").orElseThrow().slashing().sentence());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 200, DOWN", "500, 100, OK", "5000, 2000, OK"})
+    void fewMissesAreAProblemIfTheChainsOwnWindowJailsForThem(long allowed, long missed, Verdict verdict) {
+        observe(commits(8, 0, 8, 5), NodeFacts.UNKNOWN);
+        stands(new JailDistance(ReportSketch.ADDRESS, "active", 200, 10_000, allowed, missed, 900L, 60_000L, null));
+
+        assertThat(cluster.verdict()).isEqualTo(verdict);
+    }
+
+    @Test
+    void countOfANodeThatMayBeStuckIsNotShown() {
+        JailDistance jail = new JailDistance(ReportSketch.ADDRESS, "active", 200, 100, 50, 3, 248L, 60_000L, null);
+        observe(PRESENT, NodeFacts.UNKNOWN);
+        stands(jail);
+        assertThat(cluster.line().slashing()).isEqualTo(jail);
+
+        cluster.observed =
+                List.of(new ChainObservation(CHAIN, 200L, 600_000L, true, 201L, false, null, List.of(PRESENT)));
+        stands(jail);
+        assertThat(cluster.line().slashing()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jailed,, 1", "jailed, 2027-01-01T00:10:00Z, 0", "tombstoned,, 0", "inactive,, 0"})
+    void onlyAValidatorWhoseJailHasEndedIsToldToUnjailNow(String standing, String until, int steps) {
+        observe(
+                new KeyObservation(ReportSketch.ADDRESS, false, null, 100, 0, 0, 0, 0, false, 0, 0, 0),
+                NodeFacts.UNKNOWN);
+        JailDistance jail = new JailDistance(ReportSketch.ADDRESS, standing, 200, 100, 50, 0, null, null, until);
+        stands(jail);
+
+        assertThat(cluster.line().chainState()).isEqualTo(ChainState.NOT_IN_VALIDATOR_SET);
+        assertThat(cluster.line().headline()).endsWith(jail.sentence());
+        assertThat(cluster.steps()).hasSize(steps);
+    }
+
+    private void stands(JailDistance jail) {
+        cluster.observed = List.of(cluster.observed.get(0).with(List.of(jail)));
     }
 
     @Test

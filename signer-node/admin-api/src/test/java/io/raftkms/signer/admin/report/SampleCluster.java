@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -128,6 +129,15 @@ public final class SampleCluster {
         ChainObservation.KeyObservation key =
                 new ChainObservation.KeyObservation("A6F4BC32", true, 0.1, 100, 40, 40, 0, 0, false, 0, 5, 10);
         observed.add(new ChainObservation(chain, 7L, 100L, false, null, false, null, List.of(key)));
+        return this;
+    }
+
+    /** The chain has missed its newest blocks, and would be jailed after so many more seconds. */
+    public SampleCluster nearJail(String chain, long seconds) {
+        ChainObservation.KeyObservation key =
+                new ChainObservation.KeyObservation("A6F4BC32", true, 0.1, 100, 31, 31, 31, 31, false, 0, 1, 0);
+        JailDistance jail = new JailDistance("A6F4BC32", "missing", 7, 1000, 500, 31, 477L, 1000 * seconds, null);
+        observed.add(new ChainObservation(chain, 7L, 100L, false, null, false, null, List.of(key)).with(List.of(jail)));
         return this;
     }
 

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.admin.api.JailDistance;
+import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
@@ -46,6 +48,7 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             }
             addRow(table, "network", chain.status().network());
             addRow(table, "position", chain.status().position());
+            addRow(table, "slashing", slashing(chain.status().slashing()));
             addRow(table, "cause", chain.status().cause());
             addRow(table, "to do", chain.status().next());
             addRow(table, "rotates to", chain.status().nextKey());
@@ -65,6 +68,15 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             out.println("[[chain]]");
             ChainText.toml(chain.definition()).forEach(out::println);
         }
+    }
+
+    private static String slashing(JailDistance jail) {
+        if (jail == null || !jail.inSet()) {
+            return jail == null ? null : jail.sentence();
+        }
+        return jail.sentence()
+                + (jail.is(Standing.MISSING) && jail.jailBlock() != null ? ", at block " + jail.jailBlock() : "")
+                + " (a window of " + jail.window() + " blocks, read at block " + jail.height() + ")";
     }
 
     private static void addRow(Table table, String name, String value) {

@@ -106,6 +106,11 @@ public final class CommitWatch {
         return observations(chain -> chain.observation().map(this::withTally));
     }
 
+    /** As {@link #observations()}, without the work of counting the blocks of earlier leaders. */
+    public List<ChainObservation> uncountedObservations() {
+        return observations(ChainFollower::observation);
+    }
+
     private ChainObservation withTally(ChainObservation seen) {
         return Optional.ofNullable(histories.get(seen.chainId()))
                 .flatMap(BlockHistory::strip)

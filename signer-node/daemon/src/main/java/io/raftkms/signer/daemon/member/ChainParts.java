@@ -4,11 +4,13 @@ import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ObservedState;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.chain.ChainTasks;
 import io.raftkms.signer.daemon.chain.CommitWatch;
+import io.raftkms.signer.daemon.chain.JailWatch;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
@@ -20,6 +22,7 @@ import io.raftkms.signer.daemon.missed.MissedBlocks;
 import io.raftkms.signer.daemon.missed.PageFiles;
 import io.raftkms.signer.marks.rpc.ProposalEvents.Proposed;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,6 +31,7 @@ import org.jspecify.annotations.NullMarked;
 record ChainParts(
         CommitWatch commits,
         MissedBlocks missed,
+        JailWatch jail,
         ProposalWatch proposals,
         VotingShare votingShare,
         MarkConfirmations confirmations,
@@ -58,6 +62,7 @@ record ChainParts(
         return new ChainParts(
                 commits,
                 missed,
+                new JailWatch(signing.readers(), System::nanoTime, startup.clock(), ChainTasks.threads("jail-reader")),
                 new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect, System::nanoTime),
                 signing.votingShare(),
                 signing.confirmations(),
@@ -105,6 +110,11 @@ record ChainParts(
                 && cluster.member().ledger().key(chain.key()).isEmpty();
     }
 
+    /** What RPC shows about each chain; nothing unless this member leads. */
+    List<ChainObservation> observations() {
+        return commits.observations().stream().map(jail::complete).toList();
+    }
+
     void watch(Startup startup, ClusterParts cluster) {
         Duration pause = CommitWatch.CHECK_INTERVAL;
         // On a thread of its own: the work for many chains must not delay any other check.
@@ -113,6 +123,7 @@ record ChainParts(
             commits.check();
             missed.check();
             prepared.check();
+            jail.check(commits.uncountedObservations(), commits.isOverloaded());
         });
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);
         PeriodicCheck.start(

@@ -102,7 +102,7 @@ final class LocalFacts {
                         parts.cluster().member().ledger(),
                         parts.keys().ids(),
                         this::enrollingCommand,
-                        parts.chains().commits().observations(),
+                        parts.chains().observations(),
                         parts.cluster().shares().status().unacceptedLowerings(),
                         parts.keys().current().facts(),
                         parts.keys().current().chains(),

@@ -11,6 +11,7 @@ import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.report.Assessment;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
@@ -184,6 +186,29 @@ final class MemberGauges {
             Assessment cluster = status.get().assessment();
             cluster.expected().forEach(chain -> readings.add(value.applyAsLong(cluster, chain), chain.chainId()));
         }));
+        ofSlashing(status);
+    }
+
+    /** A chain has these series only while its count is current. */
+    private void ofSlashing(Supplier<ClusterReport> status) {
+        Supplier<Stream<ChainStatus>> known =
+                () -> status.get().chains().stream().filter(chain -> chain.slashing() != null);
+        metrics.gauges(
+                MetricFamily.SLASHING_STANDING,
+                readings -> known.get()
+                        .forEach(chain -> readings.add(
+                                1, chain.chainId(), chain.slashing().standing())));
+        Map<MetricFamily, Function<JailDistance, Optional<? extends Number>>> inSet = Map.of(
+                MetricFamily.SLASHING_MISSED, jail -> Optional.of(jail.missed()),
+                MetricFamily.SLASHING_ALLOWED, jail -> Optional.of(jail.allowed()),
+                MetricFamily.JAIL_SECONDS,
+                        jail -> Optional.ofNullable(jail.jailInMs()).map(ms -> ms / MILLIS));
+        inSet.forEach((family, value) -> metrics.gauges(
+                family,
+                readings -> known.get()
+                        .filter(chain -> chain.slashing().inSet())
+                        .forEach(chain -> value.apply(chain.slashing())
+                                .ifPresent(number -> readings.add(number.doubleValue(), chain.chainId())))));
     }
 
     /** From the member's own watch, because an overloaded leader may not answer the other members' status calls. */

@@ -33,6 +33,28 @@ public enum MetricFamily {
             "1 if the chain has no use for a vote, so that none is lost: the validator is outside the set, or the"
                     + " chain waits for other validators, its genesis or a transaction",
             "chain"),
+    SLASHING_MISSED(
+            MetricType.GAUGE,
+            "raftkms_slashing_missed_blocks",
+            "Blocks that the validator has missed in the window of x/slashing, by the chain's own count. Absent outside the"
+                    + " validator set, and unless the count is current",
+            "chain"),
+    SLASHING_ALLOWED(
+            MetricType.GAUGE,
+            "raftkms_slashing_allowed_blocks",
+            "Blocks that the validator may miss in that window without being jailed",
+            "chain"),
+    JAIL_SECONDS(
+            MetricType.GAUGE,
+            "raftkms_slashing_jail_seconds",
+            "Time until the validator can be jailed, if it misses every block from now on",
+            "chain"),
+    SLASHING_STANDING(
+            MetricType.GAUGE,
+            "raftkms_slashing_standing",
+            "1 for the validator's current standing: active, missing, jailed, tombstoned or inactive",
+            "chain",
+            "standing"),
     STANDBY_NODES_UNFIT(
             MetricType.GAUGE,
             "raftkms_standby_nodes_unfit",

@@ -47,7 +47,7 @@ final class AnswerFilter {
     /** By name at any depth, because forks nest them differently. */
     private static final Set<String> FIELDS = Set.of(String.join(
                     " ",
-                    "result error code message data value",
+                    "result error code message data value response",
                     "node_info network sync_info latest_block_height latest_block_time earliest_block_height",
                     "catching_up validator_info address",
                     "signed_header header chain_id time validators_hash canonical commit height round block_id hash",

@@ -192,6 +192,11 @@ public final class ChainRpc {
         }
     }
 
+    /** See {@link NodeAnswer#stateValue}. */
+    Optional<StateValue> stateValue(RpcQuestion question, long newest) throws IOException, InterruptedException {
+        return fromAny(node -> node.stateValue(question, newest));
+    }
+
     /** The addresses that did not answer the last {@link #status}, each as {@code node HOST:PORT: reason}. */
     public List<String> failures() {
         return addresses.stream().flatMap(address -> address.failure.stream()).toList();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrintableText;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,6 +43,11 @@ record NodeAnswer(JsonNode result) {
     private static final int ABSENT = 1;
 
     private static final int MAX_REASON_CHARS = 300;
+
+    /** By how many blocks the application's state may differ from the newest block that was seen, which can be a minute old. */
+    private static final int MOST_BEHIND = 5;
+
+    private static final int MOST_AHEAD = 500;
 
     private static final Pattern POSITION = Pattern.compile("([0-9]{1,18})/([0-9]{1,9})/([0-9]{1,3})");
     private static final Pattern UNPRINTABLE = Pattern.compile("[^0-9A-Za-z]");
@@ -201,6 +208,29 @@ record NodeAnswer(JsonNode result) {
     /** The height of an answer to {@code /validators}. */
     long validatorsHeight() throws IOException {
         return height(result, "block_height");
+    }
+
+    /**
+     * An answer to {@code /abci_query}. It names no chain, so only its height shows that it is a current one of this chain.
+     *
+     * @return empty if the application does not know the query, or has no value
+     */
+    Optional<StateValue> stateValue(long newest) throws IOException {
+        JsonNode response = result.path("response");
+        String value = response.path("value").asText("");
+        if (response.path("code").asInt() != 0 || value.isEmpty()) {
+            return Optional.empty();
+        }
+        long height = height(response, "height");
+        if (height < newest - MOST_BEHIND || height - MOST_AHEAD > newest) {
+            throw new IOException("the answer is of block " + height + ", but the newest block is " + newest);
+        }
+        try {
+            return Optional.of(new StateValue(
+                    height, ByteString.copyFrom(Base64.getDecoder().decode(value))));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the answer's value is not Base64", e);
+        }
     }
 
     ConsensusState consensusState() throws IOException {

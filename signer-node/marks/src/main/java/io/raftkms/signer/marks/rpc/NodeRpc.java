@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
  * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain,
  *     unless it shows no votes. Before the first block, only the status of the same address names the chain
+ * <tr><td>{@code /abci_query}<td>it is near the chain's height. It only serves the status
  * </table>
  *
  * <p>An answer may also come from a cache, or from a node that is stuck. CometBFT lets even the unfinished commit of its
@@ -274,6 +275,13 @@ public final class NodeRpc {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
+    }
+
+    /** See {@link NodeAnswer#stateValue}. */
+    Optional<StateValue> stateValue(RpcQuestion question, long newest) throws IOException, InterruptedException {
+        return last(await(
+                new Inquiry<>(way, question, Inquiry.UNIQUE_FIRST, answer -> answer.stateValue(newest), any -> true)
+                        .within(limit)));
     }
 
     void hurry() {

@@ -21,8 +21,8 @@ import java.util.Optional;
  *
  * <pre>
  * call      request                                         reply
- * fetch     marker, mailbox (8)                             for each question: id (8), chain, port (2), method,
- *                                                           height (8), page (4)
+ * fetch     marker, mailbox (8), known methods (1)          for each question: id (8), chain, port (2), method,
+ *                                                           height (8), page (4), and the address if the method has one
  * answer    marker, mailbox (8), id (8), status (2), body   nothing
  * </pre>
  *
@@ -55,7 +55,8 @@ public final class RelayMessages {
         long mailbox();
     }
 
-    record Fetch(long mailbox) implements Call {}
+    /** @param methods how many {@link RpcMethod}s the relay knows */
+    record Fetch(long mailbox, int methods) implements Call {}
 
     record Answer(long mailbox, long id, RpcReply reply) implements Call {
         /** Why the node of this chain was not read, fit for a terminal; empty if it has answered. */
@@ -78,9 +79,10 @@ public final class RelayMessages {
     }
 
     public static byte[] fetch(long mailbox) {
-        return ByteBuffer.allocate(FETCH.length + Long.BYTES)
+        return ByteBuffer.allocate(FETCH.length + Long.BYTES + 1)
                 .put(FETCH)
                 .putLong(mailbox)
+                .put((byte) RpcMethod.values().length)
                 .array();
     }
 
@@ -116,7 +118,7 @@ public final class RelayMessages {
         try {
             long mailbox = in.getLong();
             if (fetches) {
-                return new Fetch(mailbox);
+                return new Fetch(mailbox, in.hasRemaining() ? in.get() : RpcMethod.ALWAYS_KNOWN);
             }
             long id = in.getLong();
             int status = Short.toUnsignedInt(in.getShort());
@@ -140,6 +142,9 @@ public final class RelayMessages {
                 out.writeUTF(one.question().method().name());
                 out.writeLong(one.question().height());
                 out.writeInt(one.question().page());
+                if (one.question().method().hasAddress()) {
+                    out.writeUTF(one.question().address());
+                }
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("the chain id is too long", e);
@@ -155,16 +160,17 @@ public final class RelayMessages {
                 if (questions.size() == MOST_QUESTIONS) {
                     throw new IllegalArgumentException("there are too many queries");
                 }
-                questions.add(new Asked(
-                        in.readLong(),
-                        in.readUTF(),
-                        in.readUnsignedShort(),
-                        RpcQuestion.of(in.readUTF(), in.readLong(), in.readInt())));
+                questions.add(new Asked(in.readLong(), in.readUTF(), in.readUnsignedShort(), readQuestion(in)));
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("a query is incomplete", e);
         }
         return questions;
+    }
+
+    private static RpcQuestion readQuestion(DataInputStream in) throws IOException {
+        RpcMethod method = RpcQuestion.methodNamed(in.readUTF());
+        return new RpcQuestion(method, in.readLong(), in.readInt(), method.hasAddress() ? in.readUTF() : "");
     }
 
     private static boolean begins(byte[] request, byte[] marker) {

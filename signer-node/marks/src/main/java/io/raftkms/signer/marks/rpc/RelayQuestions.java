@@ -4,6 +4,7 @@ import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.marks.rpc.RelayMessages.Answer;
 import io.raftkms.signer.marks.rpc.RelayMessages.Asked;
 import io.raftkms.signer.marks.rpc.RelayMessages.Call;
+import io.raftkms.signer.marks.rpc.RelayMessages.Fetch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,8 @@ public final class RelayQuestions implements RelayedRpc {
             RelayPort node, String chainId, RpcQuestion question, Duration limit) {
         List<Mailbox> copies = open(node.relay()).stream()
                 .filter(box -> box.caller.mayRead().test(chainId))
+                // A relay drops all questions of a fetch if it does not know one of them.
+                .filter(box -> question.method().ordinal() < box.methods)
                 .toList();
         if (copies.isEmpty()) {
             return CompletableFuture.failedFuture(new IOException(
@@ -100,7 +103,7 @@ public final class RelayQuestions implements RelayedRpc {
             take(caller, answer);
             return CompletableFuture.completedFuture(NOTHING);
         }
-        return fetch(caller, call.mailbox());
+        return fetch(caller, (Fetch) call);
     }
 
     private synchronized void take(Caller caller, Answer answer) {
@@ -118,8 +121,8 @@ public final class RelayQuestions implements RelayedRpc {
                 });
     }
 
-    private synchronized CompletableFuture<byte[]> fetch(Caller caller, long number) {
-        Mailbox box = find(caller, number).orElseGet(() -> add(new Mailbox(caller, number)));
+    private synchronized CompletableFuture<byte[]> fetch(Caller caller, Fetch call) {
+        Mailbox box = find(caller, call.mailbox()).orElseGet(() -> add(new Mailbox(caller, call)));
         CompletableFuture<byte[]> fetch = new CompletableFuture<byte[]>()
                 .completeOnTimeout(NOTHING, RelayMessages.HOLD.toNanos(), TimeUnit.NANOSECONDS);
         box.fetch.complete(NOTHING);
@@ -180,14 +183,16 @@ public final class RelayQuestions implements RelayedRpc {
     private static final class Mailbox {
         private final Caller caller;
         private final long number;
+        private final int methods;
         private final Map<Long, Open> questions = new HashMap<>();
         private final List<Asked> unsent = new ArrayList<>();
         private CompletableFuture<byte[]> fetch = CompletableFuture.completedFuture(NOTHING);
         private long fetchedNanos;
 
-        Mailbox(Caller caller, long number) {
+        Mailbox(Caller caller, Fetch first) {
             this.caller = caller;
-            this.number = number;
+            this.number = first.mailbox();
+            this.methods = first.methods();
         }
 
         CompletableFuture<RpcReply> post(Asked asked) {

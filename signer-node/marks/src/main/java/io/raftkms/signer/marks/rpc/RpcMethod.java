@@ -5,5 +5,19 @@ public enum RpcMethod {
     STATUS,
     COMMIT,
     VALIDATORS,
-    CONSENSUS_STATE
+    CONSENSUS_STATE,
+    SLASHING_PARAMS,
+    /** What x/slashing stores for a consensus address. */
+    SIGNING_INFO,
+    /** The operator's address that x/staking stores for a consensus address. */
+    OPERATOR,
+    /** What x/staking stores for an operator's address. */
+    STAKING_RECORD;
+
+    /** How many methods, from the first one, a relay knows if it does not say so. A new method therefore goes last. */
+    static final int ALWAYS_KNOWN = 4;
+
+    boolean hasAddress() {
+        return this == SIGNING_INFO || this == OPERATOR || this == STAKING_RECORD;
+    }
 }

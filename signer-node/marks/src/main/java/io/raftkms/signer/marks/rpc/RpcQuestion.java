@@ -1,5 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
+import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -8,34 +10,45 @@ import java.util.stream.Stream;
  *
  * @param height 0 if the method has none, and for the validators of the next block
  * @param page of the validators, from 1; 0 for the other methods
+ * @param address upper-case hex; empty if the method has none
  */
-public record RpcQuestion(RpcMethod method, long height, int page) {
+public record RpcQuestion(RpcMethod method, long height, int page, String address) {
     static final int MOST_PAGES = 100;
+
+    private static final String INVALID = "it is not a valid RPC query";
+    private static final Pattern ADDRESS = Pattern.compile("([0-9A-F]{2}){20,32}");
 
     public static final RpcQuestion STATUS = new RpcQuestion(RpcMethod.STATUS, 0, 0);
     static final RpcQuestion CONSENSUS_STATE = new RpcQuestion(RpcMethod.CONSENSUS_STATE, 0, 0);
 
     public RpcQuestion {
         boolean valid = method != null
+                && (method.hasAddress() ? ADDRESS.matcher(address).matches() : address.isEmpty())
                 && switch (method) {
-                    case STATUS, CONSENSUS_STATE -> height == 0 && page == 0;
+                    case STATUS, CONSENSUS_STATE, SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD ->
+                        height == 0 && page == 0;
                     case COMMIT -> height >= 0 && page == 0;
                     case VALIDATORS -> height >= 0 && page >= 1 && page <= MOST_PAGES;
                 };
         if (!valid) {
-            throw new IllegalArgumentException("it is not a valid RPC query");
+            throw new IllegalArgumentException(INVALID);
         }
     }
 
-    /** @param method the name of a {@link RpcMethod} */
+    public RpcQuestion(RpcMethod method, long height, int page) {
+        this(method, height, page, "");
+    }
+
+    /** @param method the name of a {@link RpcMethod} that has no address */
     public static RpcQuestion of(String method, long height, int page) {
-        return new RpcQuestion(
-                Stream.of(RpcMethod.values())
-                        .filter(one -> one.name().equals(method))
-                        .findFirst()
-                        .orElse(null),
-                height,
-                page);
+        return new RpcQuestion(methodNamed(method), height, page);
+    }
+
+    static RpcMethod methodNamed(String name) {
+        return Stream.of(RpcMethod.values())
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(INVALID));
     }
 
     String path() {
@@ -45,6 +58,24 @@ public record RpcQuestion(RpcMethod method, long height, int page) {
             case VALIDATORS ->
                 "/validators?" + (height == 0 ? "" : "height=" + height + "&") + "per_page=100&page=" + page;
             case CONSENSUS_STATE -> "/consensus_state";
+            case SLASHING_PARAMS -> "/abci_query?path=%22/cosmos.slashing.v1beta1.Query/Params%22";
+            case SIGNING_INFO -> stored("slashing", 0x01);
+            case OPERATOR -> stored("staking", 0x22);
+            case STAKING_RECORD -> stored("staking", 0x21);
         };
+    }
+
+    /**
+     * Reads a key of a module's store, as the Cosmos SDK has built them since 0.43. The module's own query would need the chain's
+     * bech32 prefix, which is often unknown.
+     */
+    private String stored(String module, int prefix) {
+        return String.format(
+                Locale.ROOT,
+                "/abci_query?path=%%22/store/%s/key%%22&data=0x%02X%02X%s",
+                module,
+                prefix,
+                address.length() / 2,
+                address);
     }
 }

@@ -74,6 +74,11 @@ public final class FakeNode implements AutoCloseable {
     /** Paths of all requests, in order. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
 
+    /** The same for queries of the application, which are not among {@link #asked}. */
+    public final List<String> queried = new CopyOnWriteArrayList<>();
+
+    private final Map<String, ByteString> stored = new ConcurrentHashMap<>();
+
     /** Counts all requests, also those that pass a cache. */
     public final AtomicLong calls = new AtomicLong();
 
@@ -104,6 +109,7 @@ public final class FakeNode implements AutoCloseable {
         server.createContext("/validators", exchange -> answer(exchange, () -> validators(exchange)));
         server.createContext("/consensus_state", exchange -> answer(exchange, this::consensusState));
         server.createContext("/commit", exchange -> answer(exchange, () -> commit(exchange)));
+        server.createContext("/abci_query", exchange -> answer(exchange, () -> state(exchange)));
         server.setExecutor(threads);
         server.start();
     }
@@ -394,6 +400,22 @@ public final class FakeNode implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /** The application answers this query with this value. It knows no other query. */
+    public void stores(RpcQuestion question, ByteString value) {
+        stored.put(question.path(), value);
+    }
+
+    private String state(HttpExchange exchange) {
+        return stored.entrySet().stream()
+                .filter(one -> exchange.getRequestURI().toString().startsWith(one.getKey()))
+                .findFirst()
+                .map(one -> result("{\"response\":{\"code\":0,\"value\":\""
+                        + Base64.getEncoder().encodeToString(one.getValue().toByteArray()) + "\",\"height\":\""
+                        + height.get() + "\"}}"))
+                .orElse(result(
+                        "{\"response\":{\"code\":6,\"log\":\"unknown query path\",\"value\":null,\"height\":\"0\"}}"));
+    }
+
     private static long parameter(HttpExchange exchange, String name) {
         return Long.parseLong(exchange.getRequestURI().getQuery().replaceAll("(.*&)?\\b" + name + "=([0-9]+).*", "$2"));
     }
@@ -415,7 +437,7 @@ public final class FakeNode implements AutoCloseable {
             send(exchange, lastStatus.status(), lastStatus.body());
             return;
         }
-        asked.add(path);
+        (path.equals("/abci_query") ? queried : asked).add(path);
         released.join();
         Odd now = odd.peek();
         if (now != null && now.path().equals(path)) {

@@ -55,6 +55,32 @@ class RelayQuestionsTest {
     }
 
     @Test
+    void aRelayGetsOnlyQuestionsThatItKnows() {
+        RpcQuestion info = new RpcQuestion(RpcMethod.SIGNING_INFO, 0, 0, "AB".repeat(20));
+        byte[] call = RelayMessages.fetch(1);
+        CompletableFuture<byte[]> older = questions.answer(relay, Arrays.copyOf(call, call.length - 1));
+
+        assertThat(questions.ask(NODE, "c", info, Duration.ofSeconds(30))).isCompletedExceptionally();
+        assertThat(older).isNotDone();
+
+        CompletableFuture<byte[]> newer = fetch(relay, 2);
+        assertThat(questions.ask(NODE, "c", info, Duration.ofSeconds(30))).isNotDone();
+        assertThat(asked(newer).question()).isEqualTo(info);
+        assertThat(older).isNotDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SIGNING_INFO, ''",
+        "OPERATOR, AB",
+        "STAKING_RECORD, ABABABABABABABABABABABABABABABABABABABAB&path=x",
+        "STATUS, AB"
+    })
+    void anAddressCannotChangeTheQuery(RpcMethod method, String address) {
+        assertThatThrownBy(() -> new RpcQuestion(method, 0, 0, address)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void theCopyWhoseNodeAnswersCounts() {
         CompletableFuture<byte[]> broken = fetch(relay, 1);
         CompletableFuture<byte[]> working = fetch(relay, 2);

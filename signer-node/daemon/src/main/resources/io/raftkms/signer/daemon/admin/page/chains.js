@@ -189,7 +189,8 @@ function explanation(chain, listed) {
   const explained = chain.signs || listed || chain.state === 'no_leader';
   const trouble = explained ? '' : `${chain.cause}\nTo do: ${chain.next}`;
   const labelled = addresses(chain).map(address => `Validator address: ${address}`);
-  return [...labelled, rotation, trouble].filter(Boolean).join('\n');
+  const slashing = chain.slashing ? `Slashing: ${chain.slashing.sentence}` : '';
+  return [slashing, ...labelled, rotation, trouble].filter(Boolean).join('\n');
 }
 
 /**

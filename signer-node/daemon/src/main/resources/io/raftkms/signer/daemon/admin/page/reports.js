@@ -9,6 +9,7 @@
  *     last_asked: string | null, last_error: string | null, round_trip_ms: number | null}} Link
  * @typedef {{chain_id: string, state: string, label: string, signs: boolean, retired: boolean, next_key?: string,
  *     addresses: {hex: string, bech32: string | null}[], rpc_trouble?: string, loses_votes: boolean,
+ *     slashing?: {sentence: string},
  *     position: string | null, last_signed_ms: number | null, missed_blocks: number | null,
  *     checked_blocks: number | null, nodes: string[], cause: string | null, next: string | null, links: Link[]}} Chain
  * @typedef {{version: string, configuration: string | null,
