@@ -23,6 +23,7 @@ function twentyChains({ status, live }) {
     // As after a change of leader.
     missed_blocks: 0,
     checked_blocks: 5,
+    slashing: id === 'chain-19' ? { sentence: '31 of 500 allowed blocks missed' } : undefined,
     ...(HALTED.includes(id) ? { state: 'halted', label: 'halted', signs: false } : {}),
   }));
   const problem = { verdict: 'DEGRADED', chain_id: null, state: null, member: null };
@@ -121,6 +122,9 @@ export async function checkBlocks(page, sample, check, screenshots) {
   });
   await check('the causes of missed blocks stand beside the strip', async () =>
     (await page.locator('.blocks', { has: strip('chain-19') }).innerText()).includes('relay or network (3), node (1)'),
+  );
+  await check('a chain shows its distance to jail', () =>
+    page.locator('#chains .explanation', { hasText: 'Slashing: 31 of 500' }).isVisible(),
   );
   await check('a young chain has no blocks below the first', async () =>
     (await strip('chain-1').locator('span[title^="Block"]').count()) === 7,

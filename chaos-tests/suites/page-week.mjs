@@ -1,11 +1,13 @@
 // Called by page.mjs. These checks replace the member's answers with the week of forty chains. They need no running member.
 import { writeFileSync } from 'node:fs';
+import { checkKeyboard } from './page-keyboard.mjs';
 
 const PERIODS = 29;
 const LONG = 'interchain-security-provider-rehearsal-testnet-';
 const IDS = Array.from({ length: 40 }, (_, i) => (i < 36 ? `chain-${i}` : LONG + i));
 /** What a browser's own bars take of the screen's height. */
 const BARS = 140;
+const LOSS = { from: 1, to: 5, blocks: 5, proposals: 1, not_seen: 0, time: '2026-01-07T03:12:00Z', duration_ms: 12_000 };
 
 /** @param {{status: any}} sample answers of a real member */
 function fortyChains({ status }) {
@@ -27,22 +29,20 @@ function fortyChains({ status }) {
     missed: 0,
     periods: { voted: periods(), missed: periods(), outside: periods(), not_seen: periods() },
   };
-  const incident = (ids, more) => ({
-    time: '2026-01-07T03:12:00Z',
-    duration_ms: 12_000,
-    blocks: 5 * ids.length,
+  const incident = (ids, more, own) => ({
+    time: LOSS.time,
     not_seen: 0,
     cause: 'node',
     explanation: 'the <b>node</b> accepted no signer',
-    chains: ids.map(chain_id => ({ chain_id, from: 1, to: 5, blocks: 5, proposals: 1, not_seen: 0 })),
+    chains: ids.map(chain_id => ({ ...LOSS, chain_id, ...own })),
     ...more,
   });
   const incidents = [
     incident(IDS.filter(id => id !== 'chain-2'), { cause: 'cluster', explanation: 'a disk was slow (member b)' }),
     incident(IDS.slice(-3)),
     ...IDS.slice(10, 17).map(id => incident([id])),
-    incident(['chain-8'], { blocks: 999 }),
-    incident(['chain-9'], { ongoing: true }),
+    incident(['chain-8'], {}, { blocks: 999 }),
+    incident(['chain-9'], {}, { ongoing: true }),
   ];
   return {
     status: {
@@ -117,12 +117,20 @@ export async function checkWeek(page, sample, check, screenshots) {
     const listed = await page.locator('#chains tbody th').allTextContents();
     return listed.join() === 'chain-1' && (await rows.count()) === 1 && (await cells(0)).includes('|5|1|');
   });
+  await check('the chosen chain outlasts a reload', async () => {
+    await page.reload();
+    await page.locator('#incidents-title', { hasText: 'Incidents of chain-1' }).waitFor();
+    await page.locator('#all-chains').click();
+    await page.locator('#all-incidents').click();
+    return new URL(page.url()).hash === '';
+  });
   await check('the week of a chain without RPC is unknown', async () => {
     await tile('chain-2').click();
     const texts = await Promise.all([tile('chain-2'), page.locator('#no-incidents')].map(one => one.innerText()));
     await tile('chain-2').click();
     return texts.every(text => text.includes('unknown')) && (await rows.count()) === week.incidents.length;
   });
+  await checkKeyboard(page, { status, week }, check);
   await check('a stopped record comes before the weeks, with its age and the problem', async () => {
     const before = await page.locator('#record').innerText();
     Object.assign(status.chains[0], { state: 'waiting_for_node', label: 'waiting for its node', signs: false });

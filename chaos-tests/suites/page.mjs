@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { launchBrowser } from '../browser.mjs';
 import { checkBlocks } from './page-blocks.mjs';
+import { check, summary, until } from './page-checks.mjs';
 import { checkWeek } from './page-week.mjs';
 
 const [place, screenshots] = process.argv.slice(2).map(path => resolve(path));
@@ -16,48 +17,6 @@ const KILL_MS = 180_000;
 /** From the leader's death until the page shows another one: an election and two looks of the page. */
 const FAILOVER_MS = 10_000;
 const PHONE = 360;
-
-let passed = 0;
-let failed = 0;
-
-/**
- * @param {string} name
- * @param {() => Promise<boolean>} holds
- */
-async function check(name, holds) {
-  let reason = '';
-  const held = await holds().catch(failure => {
-    reason = `: ${failure.message}`;
-    return false;
-  });
-  if (held) {
-    passed++;
-  } else {
-    failed++;
-  }
-  console.log(`${held ? 'ok' : 'FAILED'}  ${name}${reason}`);
-}
-
-/**
- * Repeats a question until it has an answer.
- *
- * @template T
- * @param {string} what
- * @param {number} limitMs
- * @param {() => Promise<T | null>} question
- * @returns {Promise<T>}
- */
-async function until(what, limitMs, question) {
-  const deadline = Date.now() + limitMs;
-  while (Date.now() < deadline) {
-    const answer = await question().catch(() => null);
-    if (answer !== null) {
-      return answer;
-    }
-    await pause(100);
-  }
-  throw new Error(`no ${what} within ${limitMs / 1000} s`);
-}
 
 /**
  * The address of a member's page, from its configuration.
@@ -227,5 +186,4 @@ try {
 } finally {
   await browser.close();
 }
-console.log(`page: ${passed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+summary('page');

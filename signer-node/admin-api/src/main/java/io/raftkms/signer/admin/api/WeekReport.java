@@ -71,6 +71,6 @@ public record WeekReport(
             String explanation,
             List<Loss> chains) {}
 
-    /** One chain's share of an incident, between two heights. */
-    public record Loss(String chainId, long from, long to, long blocks, long proposals, long notSeen) {}
+    /** One chain's share of an incident, between two heights. {@code time}, {@code durationMs} and {@code ongoing} are its own. */
+    public record Loss(String chainId, long from, long to, long blocks, long proposals, long notSeen, String time, long durationMs, boolean ongoing) {}
 }

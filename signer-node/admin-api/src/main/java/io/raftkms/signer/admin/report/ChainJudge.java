@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
  * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
  * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
+ * <tr><td>a pause has just ended, and explains one of the rows below<td>{@link Resumption}
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
@@ -55,9 +56,9 @@ final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
     static final int MISSED_IN_A_ROW = 3;
 
-    /** With these problems, the chain has no use for a vote, so none is lost. */
+    /** With these problems, the chain has no use for a vote now, so none is lost. */
     private static final Set<ProblemCode> WAITS =
-            Set.of(ProblemKind.WAITING_FOR_OTHERS, ProblemKind.WAITING_FOR_GENESIS);
+            Set.of(ProblemKind.WAITING_FOR_OTHERS, ProblemKind.WAITING_FOR_GENESIS, ProblemKind.RESUMED);
 
     /** With these problems, a node has no current blocks to show, which is no failure of RPC. */
     private static final Set<ProblemCode> WITHOUT_BLOCKS =
@@ -184,6 +185,7 @@ final class ChainJudge {
                 verdict(state, reason, waits) == Verdict.DOWN
                         && !why.map(misses::votesAgain).orElse(false),
                 misses.measured().map(Miss::cause).orElse(null),
+                chain.observed().filter(seen -> seen.trouble() == null).map(ChainObservation::height).orElse(null),
                 chain.jail().orElse(null));
     }
 
@@ -291,7 +293,7 @@ final class ChainJudge {
                 // A node that syncs again has asked for old heights, which says nothing about the mark.
                 .filter(refusal -> chain.nodes().syncingAt() == null
                         || !refusal.reason().equals(Optional.of(ReasonCode.HEIGHT_REGRESSION)));
-        return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request));
+        return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain));
     }
 
     /**

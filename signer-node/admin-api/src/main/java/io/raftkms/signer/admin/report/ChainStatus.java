@@ -34,6 +34,7 @@ import java.util.Objects;
  * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
  * @param losesVotes whether the chain is {@code DOWN} for a fault that costs votes now, or may do so
  * @param missedCause the measured cause of most of the latest misses, while blocks are missed; else absent from the JSON
+ * @param newestBlock the height of the newest block that RPC shows; absent from the JSON while RPC fails
  * @param slashing the distance to jail; absent from the JSON unless it is known and current
  */
 public record ChainStatus(
@@ -59,6 +60,7 @@ public record ChainStatus(
         boolean waits,
         boolean losesVotes,
         @JsonInclude(JsonInclude.Include.NON_NULL) String missedCause,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Long newestBlock,
         @JsonInclude(JsonInclude.Include.NON_NULL) JailDistance slashing) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
@@ -107,6 +109,9 @@ public record ChainStatus(
     /** The state for people. */
     @JsonProperty("label")
     public String label() {
+        if (ProblemKind.RESUMED.word().equals(code)) {
+            return "resumed";
+        }
         return votesNil() ? "voting nil" : chainState().label();
     }
 

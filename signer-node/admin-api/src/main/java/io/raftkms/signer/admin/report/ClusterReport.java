@@ -93,6 +93,11 @@ public record ClusterReport(
         return Overview.of(this);
     }
 
+    /** Whether the member that was asked cannot judge the cluster yet, but will in a few seconds. */
+    public boolean catchesUp() {
+        return CatchingUp.of(this).isPresent();
+    }
+
     /** How many chains sign; in the JSON too. */
     @JsonProperty("summary")
     public ChainSummary summary() {

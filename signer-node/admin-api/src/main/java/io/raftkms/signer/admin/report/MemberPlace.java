@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.signer.admin.report.MemberFacts.Drill;
 import io.raftkms.signer.admin.report.MemberFacts.Guessed;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param site null if it has none
  * @param drill the site drill that runs now; null if none does
  * @param shares its threshold keys; null if the member does not report them
+ * @param thawed whether its process has just continued after it was frozen, so that a silence of the others may be its own
  */
 public record MemberPlace(
         boolean drained,
@@ -29,4 +31,5 @@ public record MemberPlace(
         List<Guessed> guesses,
         String site,
         Drill drill,
-        List<ShareFacts> shares) {}
+        List<ShareFacts> shares,
+@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean thawed) {}

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Verdict;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param total how many chains are expected to sign, paused ones included
  * @param problems the worst first
  * @param unwatched on how many of the expected chains the leader would notice no missed block, for lack of working RPC
+ * @param catchingUp whether the member {@linkplain CatchingUp cannot judge} yet. Both counts are then 0, and that is the only problem
  */
 public record Overview(
         String verdict,
@@ -25,8 +27,25 @@ public record Overview(
         long signing,
         long total,
         List<ProblemReport> problems,
-        long unwatched) {
+        long unwatched,
+        boolean catchingUp) {
     static Overview of(ClusterReport report) {
+        return CatchingUp.of(report).map(Overview::unjudged).orElseGet(() -> judged(report));
+    }
+
+    private static Overview unjudged(Problem why) {
+        return new Overview(
+                why.severity().name(),
+                why.severity() + ": " + why.cause(),
+                "it does not know yet which chains sign",
+                0,
+                0,
+                List.of(ProblemReport.of(why)),
+                0,
+                true);
+    }
+
+    private static Overview judged(ClusterReport report) {
         Assessment cluster = report.assessment();
         List<ChainStatus> chains = cluster.expected();
         List<ProblemReport> problems = cluster.problems();
@@ -45,7 +64,8 @@ public record Overview(
                 signing,
                 chains.size(),
                 problems,
-                unwatched);
+                unwatched,
+                false);
     }
 
     public Verdict severity() {

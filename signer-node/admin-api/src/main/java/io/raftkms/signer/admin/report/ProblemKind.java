@@ -46,6 +46,8 @@ public enum ProblemKind implements ProblemCode {
     /** The chain is halted, and has the validator's vote. */
     WAITING_FOR_OTHERS,
     WAITING_FOR_GENESIS,
+    /** The key was resumed a moment ago, and no block has its vote yet. */
+    RESUMED,
     NIL_VOTES,
     STANDBY_UNFIT,
     MISSED_BLOCKS,

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -10,6 +11,7 @@ import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.admin.api.PreparedNode;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -20,11 +22,27 @@ import java.util.stream.Stream;
  * @param growing the keys of the single member from which the cluster has grown, and that the ledger does not have
  * @param renamed the prepared chains that continue a removed chain
  * @param nodes the nodes of prepared chains that have answered this member since its start
+ * @param resumedMs by chain id, how long ago the member saw a pause end; only for the last minutes
  */
 public record ProcedureFacts(
-        List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes) {
+        List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> resumedMs) {
     /** For facts that leave the procedures out. */
     public static final ProcedureFacts NONE = new ProcedureFacts(List.of(), List.of(), List.of(), List.of());
+
+    public ProcedureFacts {
+        resumedMs = resumedMs == null ? Map.of() : resumedMs;
+    }
+
+    /** Without a resumed chain. */
+    public ProcedureFacts(
+            List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes) {
+        this(recovering, growing, renamed, nodes, Map.of());
+    }
+
+    public ProcedureFacts withResumed(Map<String, Long> ages) {
+        return new ProcedureFacts(recovering, growing, renamed, nodes, ages);
+    }
 
     /** @param publicKey lower-case hex */
     public record InheritedKey(String chainId, String publicKey) {

@@ -4,7 +4,7 @@ import io.raftkms.signer.admin.api.RecordState;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from a chain's status whether its record of blocks has stopped. */
+/** Decides from a chain's status whether its record of blocks is current, catches up or has stopped. */
 @NullMarked
 public final class RecordStates {
     /** A block has the time of the votes before it, and is recorded only when the next block has made its commit final. */
@@ -33,11 +33,18 @@ public final class RecordStates {
         if (!hasRpc && chain.checkedBlocks() == null && chain.rpcTrouble() == null) {
             return new RecordState(RecordState.UNWATCHED, ageMs, problem, chain.next());
         }
-        String state = hasStopped(chain, newest) ? RecordState.STOPPED : RecordState.CURRENT;
-        return new RecordState(state, ageMs, problem, chain.next());
+        String overdue = lacksShownBlocks(chain, newest) ? RecordState.CATCHING_UP : RecordState.STOPPED;
+        return new RecordState(isOverdue(chain, newest) ? overdue : RecordState.CURRENT, ageMs, problem, chain.next());
     }
 
-    private static boolean hasStopped(ChainStatus chain, RecordState.@Nullable Newest newest) {
+    private static boolean lacksShownBlocks(ChainStatus chain, RecordState.@Nullable Newest newest) {
+        return newest != null
+                && newest.height() > 0
+                && chain.newestBlock() != null
+                && chain.newestBlock() > newest.height() + BLOCKS_BEHIND;
+    }
+
+    private static boolean isOverdue(ChainStatus chain, RecordState.@Nullable Newest newest) {
         if (chain.rpcTrouble() != null) {
             return true;
         }

@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -233,6 +234,43 @@ class LostVotesTest {
         assertThat(cluster.line().chainState()).isEqualTo(ChainState.NOT_IN_VALIDATOR_SET);
         assertThat(cluster.line().headline()).endsWith(jail.sentence());
         assertThat(cluster.steps()).hasSize(steps);
+    }
+
+    @Test
+    void resumedChainNeedsNoActionUntilItsNextBlocks() {
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        resumed(3_000);
+        assertThat(problem().code()).as("after the first signature").isEqualTo("resumed");
+
+        LinkFacts refused = ReportSketch.link(NODE, "200/0/precommit", 40_000L, ReasonCode.PAUSED);
+        for (LinkFacts link : List.of(refused, refused.withoutFailures())) {
+            cluster.relays.put("val-1", link);
+            assertThat(problem().code()).isEqualTo("resumed");
+            assertThat(problem().severity()).isEqualTo(Verdict.DEGRADED);
+            assertThat(problem().remedies()).isEmpty();
+        }
+
+        resumed(30_000);
+        assertThat(problem().severity()).isEqualTo(Verdict.DOWN);
+    }
+
+    @Test
+    void resumeHidesNoHaltNoOtherRefusalAndNoAbsentNode() {
+        resumed(3_000);
+        observe(IN_A_ROW, NodeFacts.UNKNOWN);
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "200/0/precommit", 40_000L, ReasonCode.BEYOND_JUMP_LIMIT));
+        assertThat(problem().severity()).isEqualTo(Verdict.DOWN);
+
+        cluster.relays.put("val-1", new LinkFactsBuilder(CHAIN, NODE, "dialing").build());
+        assertThat(problem().severity()).isEqualTo(Verdict.DOWN);
+
+        cluster.relays.put("val-1", ReportSketch.link(NODE, "201/0/prevote", 40_000L, ReasonCode.PAUSED).withoutFailures());
+        cluster.observe(200, true, 0.4, false);
+        assertThat(cluster.steps()).contains("RESTART_NODE");
+    }
+
+    private void resumed(long agoMs) {
+        cluster.procedures.put("a", ProcedureFacts.NONE.withResumed(Map.of(CHAIN, agoMs)));
     }
 
     private void stands(JailDistance jail) {

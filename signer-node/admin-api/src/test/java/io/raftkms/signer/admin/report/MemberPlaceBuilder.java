@@ -9,6 +9,7 @@ public final class MemberPlaceBuilder {
     private int entryVersion;
     private List<String> drift = List.of();
     private boolean neverLeader;
+    private boolean thawed;
     private String whyLeader;
     private List<MemberFacts.Guessed> guesses;
 
@@ -47,8 +48,13 @@ public final class MemberPlaceBuilder {
         return this;
     }
 
+    public MemberPlaceBuilder thawed(boolean thawed) {
+        this.thawed = thawed;
+        return this;
+    }
+
     public MemberPlace build() {
         return new MemberPlace(
-                drained, appliedIndex, entryVersion, drift, neverLeader, whyLeader, guesses, null, null, null);
+                drained, appliedIndex, entryVersion, drift, neverLeader, whyLeader, guesses, null, null, null, thawed);
     }
 }

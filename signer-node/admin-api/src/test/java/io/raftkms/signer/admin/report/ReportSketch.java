@@ -44,6 +44,9 @@ final class ReportSketch {
     boolean defined = true;
     boolean inFile;
     boolean removed;
+    boolean thawed;
+    long appliedHere = 57;
+    ReachFacts reachHere;
 
     /** The ledger's entry for the key. */
     static KeyReport key(
@@ -152,7 +155,7 @@ final class ReportSketch {
                 leads ? links : List.of(),
                 (defined || inFile) && !withoutKey.contains(name) ? held : List.of(),
                 null,
-                new MemberPlaceBuilder().appliedIndex(57).entryVersion(5).build(),
+                new MemberPlaceBuilder().appliedIndex(leads ? appliedHere : 57).entryVersion(5).thawed(leads && thawed).build(),
                 null,
                 null,
                 null,
@@ -169,7 +172,7 @@ final class ReportSketch {
                 List.of(),
                 null,
                 arrivals.get(name),
-                null,
+                leads ? reachHere : null,
                 null,
                 leads ? problems : List.of());
         boolean answers = !silent.contains(name);

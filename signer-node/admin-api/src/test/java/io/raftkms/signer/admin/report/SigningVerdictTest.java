@@ -355,7 +355,7 @@ class SigningVerdictTest {
     /** @param knows whether it knows that c is silent for a drill */
     private static ClusterReport.Member drilling(String name, boolean knows) {
         MemberFacts.Drill drill = knows ? new MemberFacts.Drill("fra", List.of("c"), 20) : null;
-        MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, null, drill, null);
+        MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, null, drill, null, false);
         MemberFacts facts = new MemberFactsBuilder("1").place(place).build();
         return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts, false);
     }

@@ -119,6 +119,9 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
                     .ifPresent(ms ->
                             out.println("The newest recorded block is from " + DurationText.ofMillis(ms) + " ago."));
         }
+        if (record.catchingUp()) {
+            out.println("The record is catching up, so the newest misses may be absent.");
+        }
         if (!report.rows().isEmpty()) {
             Table table = new Table("%-6s  %-4s  %-4s  %s", "BLOCKS", "WHAT", "TIME", "CAUSE");
             report.rows()

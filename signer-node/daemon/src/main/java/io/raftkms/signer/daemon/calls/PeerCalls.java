@@ -114,6 +114,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code SharedWeek}
  * <tr><td>{@link #STORE_PAGE}<td>{@code "store-page "}<td>{@link BlockPage}<td>the text {@code stored}<td>a voter with
  *     keys<td>nothing<td>{@code SharedRecord}
+ * <tr><td>{@link #DRAFT_PAGE}<td>{@code "draft-page "}<td>{@link BlockPage}<td>the text {@code stored}<td>a voter with
+ *     keys<td>nothing<td>{@code SharedRecord}
  * <tr><td>{@link #SHOWN_POSITION}<td>{@code "shown "}<td>{@link ShownPosition.OfKey}<td>the same<td>any member<td>
  *     <td>{@code ShownPositions}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
@@ -289,6 +291,15 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> false),
             false);
 
+    /** A page whose causes can still change. The member keeps it in memory. */
+    public static final PeerCall<BlockPage, Boolean> DRAFT_PAGE = new PeerCall<>(
+            "draft of a page of blocks",
+            Marker.beforeBody("draft-page "),
+            jsonObject(BlockPage.class),
+            STORED,
+            Right.voterWithKeys(caller -> false),
+            false);
+
     /** The member keeps the higher of this position and its own, and replies with that. */
     public static final PeerCall<ShownPosition.OfKey, ShownPosition.OfKey> SHOWN_POSITION = new PeerCall<>(
             "shown position",
@@ -331,6 +342,7 @@ public final class PeerCalls {
             PAGES,
             STRETCHES,
             STORE_PAGE,
+            DRAFT_PAGE,
             SHOWN_POSITION,
             COMMAND);
 

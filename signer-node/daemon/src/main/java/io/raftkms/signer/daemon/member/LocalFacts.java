@@ -37,6 +37,7 @@ final class LocalFacts {
     private final List<ChainKey> recovered;
     private final List<ChainKey> awaited;
     private final List<ChainKey> grown;
+    private final ResumedChains resumed = new ResumedChains(System::nanoTime);
     private volatile List<Problem> strayKeyFiles = List.of();
     /** Null until the HTTP server listens. */
     private volatile String httpListen;
@@ -112,7 +113,8 @@ final class LocalFacts {
                                 awaited,
                                 grown,
                                 parts.keys().current().definitions().values(),
-                                parts.chains().prepared().answered()),
+                                parts.chains().prepared().answered())
+.withResumed(resumed.ages(parts.cluster().member().ledger())),
                         parts.chains().missed()::typicalMiss),
                 parts.keys().inventory().facts(),
                 httpListen,
@@ -142,7 +144,8 @@ final class LocalFacts {
                 MemberFacts.Guessed.of(startup.metrics().guesses()),
                 drills.site(),
                 drills.running(),
-                parts.cluster().shares().status().facts());
+                parts.cluster().shares().status().facts(),
+                parts.links().observer().hasThawed());
     }
 
     private List<Problem> alarms() {

@@ -46,6 +46,15 @@ final class BlockRecord {
         return new BlockRecord(Stream.concat(pages.stream(), more.stream()).toList());
     }
 
+    /** Adds the parts of these pages that are higher and newer than the end of this record. */
+    BlockRecord followedBy(List<BlockPage> drafts) {
+        return plus(last().map(end -> drafts.stream()
+                        .filter(page -> page.timeMs() > end.timeMs())
+                        .flatMap(page -> page.within(end.to() + 1, Long.MAX_VALUE).stream())
+                        .toList())
+                .orElse(drafts));
+    }
+
     BlockRecord within(HeightRange range) {
         return new BlockRecord(pages.stream()
                 .flatMap(page -> page.within(range.from(), range.to()).stream())

@@ -91,6 +91,9 @@ final class ChainRecorder {
         List<Observations> observe(long fromHeight);
 
         void store(BlockPage page);
+
+        /** Lets the members show a page that is not stored yet, also after a change of the leader. */
+        void draft(BlockPage page);
     }
 
     private record Pending(ReadBlock block, long sinceMs) {}
@@ -110,6 +113,7 @@ final class ChainRecorder {
     private final Deque<ReadBlock> earlier = new ArrayDeque<>();
     private final List<Judged> settled = new ArrayList<>();
     private List<Judged> provisional = List.of();
+    private List<Miss> drafted = List.of();
     private Optional<MissJudge.Fault> fault = Optional.empty();
     private BlockRecord stored = BlockRecord.EMPTY;
     private volatile BlockRecord recent = BlockRecord.EMPTY;
@@ -172,8 +176,19 @@ final class ChainRecorder {
         if (nowMs.getAsLong() - storedMs >= (runEnded ? ASK_MS : SETTLE_MS)) {
             store();
         }
-        recent = stored.plus(
-                pages(Stream.concat(settled.stream(), provisional.stream()).toList()));
+        List<BlockPage> unstored =
+                pages(Stream.concat(settled.stream(), provisional.stream()).toList());
+        draft(unstored.stream().map(BlockPage::withoutDetails).toList());
+        recent = stored.plus(unstored);
+    }
+
+    private void draft(List<BlockPage> pages) {
+        List<Miss> misses =
+                pages.stream().flatMap(page -> page.misses().stream()).toList();
+        if (!misses.isEmpty() && !misses.equals(drafted)) {
+            pages.forEach(sources::draft);
+        }
+        drafted = misses;
     }
 
     private boolean isInFuture(ReadBlock block) {

@@ -205,7 +205,7 @@ final class Incidents {
                 part,
                 new Miss(Miss.BLOCK, sum.from(), sum.to(), null, cause, explained, code, part, null).explanation()
                         + otherCauses(causes, cause),
-                losses(hits));
+                losses(hits, scattered));
     }
 
     private static String otherCauses(Map<String, Long> causes, String main) {
@@ -216,12 +216,13 @@ final class Incidents {
         return others.isEmpty() ? "" : "; other causes: " + others;
     }
 
-    private static List<WeekReport.Loss> losses(List<Hit> hits) {
+    private static List<WeekReport.Loss> losses(List<Hit> hits, boolean scattered) {
         Map<String, MissRun> byChain =
                 hits.stream().collect(Collectors.toMap(Hit::chainId, Hit::run, MissRun::plus, TreeMap::new));
+        Set<String> ongoing = hits.stream().filter(hit -> !scattered && hit.ongoing()).map(Hit::chainId).collect(Collectors.toSet());
         List<WeekReport.Loss> losses = new ArrayList<>();
         byChain.forEach((id, run) -> losses.add(
-                new WeekReport.Loss(id, run.from(), run.to(), run.blocks(), run.proposals(), run.notSeen())));
+                new WeekReport.Loss(id, run.from(), run.to(), run.blocks(), run.proposals(), run.notSeen(), time(run.startMs()), run.endMs() - run.startMs(), ongoing.contains(id))));
         losses.sort(Comparator.comparingLong(loss -> -loss.blocks()));
         return losses;
     }

@@ -34,6 +34,13 @@ public final class MemberObserver {
 
     private static final long SPARE_MS = 10_000;
     static final long STALLED_MS = 1500;
+
+    /** Enough to connect again, and to hear the leader and the relays. */
+    private static final long THAW_MS = 5_000;
+
+    /** A member that stalls again and again must not hide real faults behind that. */
+    private static final long NEXT_THAW_MS = 30_000;
+
     private static final int MOST_UNREAD = 64;
     private static final Condition SILENT = new Condition(ObservedState.RELAY_SILENT, null, true);
 
@@ -57,7 +64,8 @@ public final class MemberObserver {
     private final long startedMs;
     private volatile Set<String> admitted = Set.of();
     private long ownFrom;
-    private long sampledMs;
+    private volatile long sampledMs;
+    private volatile long thawedMs;
     /** A member that was stalled or cut off cannot tell whether a relay called at that time. */
     private long attentiveSinceMs;
 
@@ -66,6 +74,13 @@ public final class MemberObserver {
         this.startedMs = journal.nowMs();
         this.sampledMs = startedMs;
         this.attentiveSinceMs = startedMs;
+        this.thawedMs = startedMs - NEXT_THAW_MS;
+    }
+
+    /** Whether this process has just continued after a stall. Takes no lock, and is true even before the next sample. */
+    public boolean hasThawed() {
+        long now = journal.nowMs();
+        return (now - sampledMs > STALLED_MS && now - thawedMs >= NEXT_THAW_MS) || now - thawedMs < THAW_MS;
     }
 
     /** Returns at once, and says whether there was room for the page. */
@@ -95,8 +110,12 @@ public final class MemberObserver {
     public synchronized void sample(
             ObservedState leadership, Set<String> chains, List<LinkFacts> direct, List<RelayReport> relays) {
         long before = sampledMs;
-        sampledMs = journal.nowMs();
-        boolean stalled = sampledMs - before > STALLED_MS;
+        long nowMs = journal.nowMs();
+        boolean stalled = nowMs - before > STALLED_MS;
+        if (stalled && nowMs - thawedMs >= NEXT_THAW_MS) {
+            thawedMs = nowMs;
+        }
+        sampledMs = nowMs;
         leader.note(new Condition(stalled ? ObservedState.STALLED : leadership, null, false), before, sampledMs);
         if (stalled || leadership == ObservedState.LEADERLESS) {
             attentiveSinceMs = sampledMs;

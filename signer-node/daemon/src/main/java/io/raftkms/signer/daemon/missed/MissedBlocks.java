@@ -150,7 +150,7 @@ public final class MissedBlocks {
     }
 
     private BlockStrip complete(BlockStrip strip) {
-        return recent(strip.chainId()).complete(strip);
+        return recent(strip.chainId()).followedBy(shared.drafts(strip.chainId())).complete(strip);
     }
 
     /** The miss that explains a chain's latest losses. Empty unless this member leads. Cheap, and for any thread. */
@@ -158,8 +158,10 @@ public final class MissedBlocks {
         return TypicalMiss.of(recent(chainId));
     }
 
+    /** A former leader will never store these blocks, so its successor must not take them for the end of the record. */
     private BlockRecord recent(String chainId) {
         return Optional.ofNullable(recorders.get(chainId))
+                .filter(any -> member.leadership().ready())
                 .map(ChainRecorder::recent)
                 .orElse(BlockRecord.EMPTY);
     }
@@ -295,11 +297,22 @@ public final class MissedBlocks {
         /** A leader that was frozen or cut off has judged without the others. Its successor judges these blocks again. */
         @Override
         public void store(BlockPage page) {
-            Leadership now = member.leadership();
-            if (now.ready() && now.term() == ledTerm) {
+            if (stillLeads()) {
                 shared.store(page);
                 announcements.announce(page);
             }
+        }
+
+        @Override
+        public void draft(BlockPage page) {
+            if (stillLeads()) {
+                shared.draft(page);
+            }
+        }
+
+        private boolean stillLeads() {
+            Leadership now = member.leadership();
+            return now.ready() && now.term() == ledTerm;
         }
     }
 }

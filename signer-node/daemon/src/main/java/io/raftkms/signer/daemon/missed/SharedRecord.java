@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -22,7 +24,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The record as the members keep it together. Each stores the pages that reach it, and fills its gaps from the others on request. */
+/**
+ * The record as the members keep it together. Each stores the pages that reach it, and fills its gaps from the others on request.
+ *
+ * <p>A miss is shown before it is stored. So the leader also sends drafts, which each member shows until the record has their
+ * blocks. A new leader does not continue from a draft, but judges those blocks again.
+ */
 @NullMarked
 final class SharedRecord {
     private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -30,6 +37,7 @@ final class SharedRecord {
     /** With one more page, a reply still fits into a message between members. */
     private static final int REPLY_BYTES = 256 * 1024;
 
+    private static final int DRAFTED_BLOCKS = 1000;
     private static final int MOST_GAPS = 1000;
     private static final int MOST_REPLIES = 200;
 
@@ -37,6 +45,7 @@ final class SharedRecord {
     private final PageFiles files;
     private final Function<String, BlockRecord> unstored;
     private final Executor disk;
+    private final Map<String, BlockRecord> drafts = new ConcurrentHashMap<>();
 
     /** A record, and the members that have not contributed to it. */
     record Collected(BlockRecord record, List<String> unreachable) {}
@@ -51,6 +60,7 @@ final class SharedRecord {
 
     void serve(PeerDispatcher calls) {
         calls.serve(PeerCalls.STORE_PAGE, (caller, page) -> keep(page));
+        calls.serve(PeerCalls.DRAFT_PAGE, (caller, page) -> keepDraft(page));
         calls.serve(
                 PeerCalls.PAGES,
                 (caller, question) -> CompletableFuture.supplyAsync(() -> own(question, REPLY_BYTES), disk));
@@ -63,10 +73,36 @@ final class SharedRecord {
     }
 
     private CompletableFuture<Boolean> keep(BlockPage page) {
-        if (member.ledger().keys().stream().anyMatch(key -> key.key().chainId().equals(page.chainId()))) {
+        if (isEnrolled(page.chainId())) {
             disk.execute(() -> files.append(page));
         }
         return CompletableFuture.completedFuture(true);
+    }
+
+    private boolean isEnrolled(String chainId) {
+        return member.ledger().keys().stream().anyMatch(key -> key.key().chainId().equals(chainId));
+    }
+
+    /** Returns at once. */
+    void draft(BlockPage page) {
+        others().forEach(other -> PeerCalls.DRAFT_PAGE.ask(member, other, page, ANSWER));
+        keepDraft(page);
+    }
+
+    private CompletableFuture<Boolean> keepDraft(BlockPage page) {
+        if (isEnrolled(page.chainId())) {
+            HeightRange recent = new HeightRange(Math.max(1, page.to() - DRAFTED_BLOCKS), HeightRange.ALL.to());
+            drafts.merge(
+                    page.chainId(),
+                    new BlockRecord(List.of(page)),
+                    (old, fresh) -> fresh.plus(old.within(recent).pages()));
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** Only the parts above the end of the record count. */
+    List<BlockPage> drafts(String chainId) {
+        return drafts.getOrDefault(chainId, BlockRecord.EMPTY).pages();
     }
 
     /** Enough of the newest pages for a strip. Waits for the other members. */
@@ -123,7 +159,7 @@ final class SharedRecord {
                 }
             }
         }
-        return new Collected(new BlockRecord(all).within(range), unreachable);
+        return new Collected(new BlockRecord(all).followedBy(drafts(chainId)).within(range), unreachable);
     }
 
     /** The heights for which another member may have a page, or a newer one from after a rollback. In ascending order. */

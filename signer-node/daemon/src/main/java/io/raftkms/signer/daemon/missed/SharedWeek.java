@@ -135,6 +135,7 @@ final class SharedWeek {
         known.forEach((chainId, chain) -> {
             ChainWeek week = new ChainWeek(chain.week.stretches());
             week.add(chain.unstored);
+            week.addDrafts(pages.drafts(chainId));
             weeks.put(chainId, week);
         });
         return new Collected(weeks, List.copyOf(unreachable));

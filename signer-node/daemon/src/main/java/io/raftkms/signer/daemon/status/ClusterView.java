@@ -51,6 +51,8 @@ public final class ClusterView {
     /** The readiness is checked more often than this, so that answers of the others are at hand. */
     private static final Duration LONGEST_KNOWN = Duration.ofSeconds(10);
 
+    private static final Duration FROZEN = Duration.ofSeconds(3);
+
     private final ClusterMember member;
     private final String clusterId;
     private final Supplier<MemberFacts> ownFacts;
@@ -164,6 +166,15 @@ public final class ClusterView {
 
     /** Asks every other member; completes shortly after {@link #PEER_ANSWER} at the latest. */
     public CompletableFuture<ClusterReport> report() {
+        long beganNanos = System.nanoTime();
+        // If this process was frozen meanwhile, the answers are old, and the time limits have expired for no fault of the others.
+        return askedReport()
+                .thenCompose(report -> System.nanoTime() - beganNanos > FROZEN.toNanos()
+                        ? CompletableFuture.supplyAsync(this::askedReport).thenCompose(again -> again)
+                        : CompletableFuture.completedFuture(report));
+    }
+
+    private CompletableFuture<ClusterReport> askedReport() {
         GroupStatus group = member.status();
         return askAndRemember(group, this::facts).thenApply(facts -> assemble(group, facts));
     }

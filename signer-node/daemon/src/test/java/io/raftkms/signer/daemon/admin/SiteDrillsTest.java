@@ -156,7 +156,7 @@ class SiteDrillsTest {
     }
 
     private static ClusterReport.Member one(String name, String site, boolean signs) {
-        MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, site, null, null);
+        MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, site, null, null, false);
         List<MemberFacts.Key> keys = List.of(new MemberFacts.Key(KEY.chainId(), KEY.publicKey(), signs));
         String nonce = (name.equals("w") ? FakeMember.WITNESS : FakeMember.B).nonce();
         return new ClusterReport.Member(

@@ -118,6 +118,9 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.STORE_PAGE, PAGE))
                 .isEqualToIgnoringWhitespace(
                         "store-page {\"chain_id\":\"c-1\",\"from\":1,\"marks\":\".\",\"time_ms\":2,\"misses\":[]}");
+        assertThat(sent(PeerCalls.DRAFT_PAGE, PAGE))
+                .isEqualToIgnoringWhitespace(
+                        "draft-page {\"chain_id\":\"c-1\",\"from\":1,\"marks\":\".\",\"time_ms\":2,\"misses\":[]}");
         assertThat(sent(PeerCalls.SHOWN_POSITION, new ShownPosition.OfKey("c-1", "ab", null, null)))
                 .isEqualToIgnoringWhitespace(
                         "shown {\"chain_id\":\"c-1\",\"public_key\":\"ab\",\"highest\":null,\"origin\":null}");
@@ -160,6 +163,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.RETURN_GUESS, RETURN)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.STORE_PAGE, PAGE)).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.DRAFT_PAGE, PAGE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.ROTATE, ROTATE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);

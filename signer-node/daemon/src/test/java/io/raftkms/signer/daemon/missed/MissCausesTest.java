@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -21,6 +22,22 @@ import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class MissCausesTest {
+    @Test
+    void missesThatAreNotStoredYetOutlastTheirLeader() throws InterruptedException {
+        MissWorld world = signing();
+        world.independentRpc = true;
+        world.run(Fault.NODE_DOWN, 15_000);
+        assertThat(world.stored).allMatch(page -> page.misses().isEmpty());
+
+        world.changeLeader();
+
+        assertThat(new BlockRecord(world.stored).followedBy(world.drafts).count(BlockMark.MISSED::equals))
+                .isGreaterThanOrEqualTo(4);
+        world.run(Fault.NONE, 120_000);
+        assertThat(new BlockRecord(world.stored).followedBy(world.drafts).pages())
+                .isEqualTo(new BlockRecord(world.stored).pages());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "NODE_FROZEN, node, asked_late",

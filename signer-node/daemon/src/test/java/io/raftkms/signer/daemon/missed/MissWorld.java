@@ -95,6 +95,7 @@ final class MissWorld implements ChainRecorder.Sources {
     }
 
     final List<BlockPage> stored = new ArrayList<>();
+    final List<BlockPage> drafts = new ArrayList<>();
     final Set<Long> missed = new TreeSet<>();
     /** Whether RPC comes from another validator's node, so that it works during every fault. */
     boolean independentRpc;
@@ -475,5 +476,10 @@ final class MissWorld implements ChainRecorder.Sources {
     @Override
     public void store(BlockPage page) {
         stored.add(page);
+    }
+
+    @Override
+    public void draft(BlockPage page) {
+        drafts.add(page);
     }
 }

@@ -257,4 +257,9 @@ class RollbackTest implements ChainRecorder.Sources {
     public void store(BlockPage page) {
         stored.add(page);
     }
+
+    @Override
+    public void draft(BlockPage page) {
+        // Only stored pages decide about a rollback.
+    }
 }

@@ -3,9 +3,15 @@ package io.raftkms.signer.daemon.missed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.HeightRange;
@@ -97,6 +103,27 @@ class StoredRecordTest {
         assertThat(all.record().rows(new HeightRange(1, 10)))
                 .extracting(Miss::kind, Miss::from, Miss::to)
                 .containsExactly(tuple(Miss.BLOCK, 2L, 3L), tuple(Miss.NOT_SEEN, 5L, 8L));
+    }
+
+    @Test
+    void showsADraftButLetsNoLeaderContinueFromIt() {
+        files(0).append(page(1, "..", 2));
+        FakeMember member = new FakeMember();
+        member.commit(new Command.Enrol(new KeyId(CHAIN, new RecordedKey(1).publicKey()), new Enrolment.NewChain(1)));
+        for (MemberId other : List.of(FakeMember.B, FakeMember.C)) {
+            member.answerStatus(other, AdminJson.bytes(new PeerCalls.Pages(List.of())));
+        }
+        SharedRecord shared = new SharedRecord(member, files(0), id -> BlockRecord.EMPTY, Runnable::run);
+
+        shared.draft(page(3, "XXXX", 6));
+        shared.draft(page(3, "X", 3));
+
+        assertThat(shared.collect(CHAIN, HeightRange.ALL).record().count(BlockMark.MISSED::equals)).isEqualTo(4);
+        assertThat(shared.latest(CHAIN).last().map(BlockPage::to)).contains(2L);
+
+        shared.store(page(3, "XXXX.", 7));
+        assertThat(shared.collect(CHAIN, HeightRange.ALL).record().pages())
+                .containsExactly(page(1, "..", 2), page(3, "XXXX.", 7).withoutDetails());
     }
 
     @Test

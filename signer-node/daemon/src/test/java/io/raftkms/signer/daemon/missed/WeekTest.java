@@ -82,6 +82,31 @@ class WeekTest {
     }
 
     @Test
+    void eachChainOfAnIncidentHasItsOwnTimeAndLength() throws IOException {
+        store("a", pages(1, 1, HOUR, during(3000, 3001, MissReason.NO_LEADER)));
+        store("a", pages(2, 1, HOUR, during(600, 1, MissReason.NO_LEADER)));
+
+        assertThat(report(2).incidents()).singleElement().satisfies(one -> assertThat(one.chains())
+                .extracting(WeekReport.Loss::time, WeekReport.Loss::durationMs, WeekReport.Loss::ongoing)
+                .containsExactly(tuple("2026-01-08T11:40:00Z", 3_001_000L, true), tuple("2026-01-08T12:20:00Z", 1000L, false)));
+    }
+
+    @Test
+    void aNewMemberShowsTheWeekOfTheOthers() throws IOException {
+        List<BlockPage> pages = pages(1, 6, 3 * HOUR, during(HOUR, 60, MissReason.NODE_DOWN));
+        store("b", pages);
+        store("a", pages.subList(pages.size() - 3, pages.size()));
+        WeekReport ofNewMember = report(1);
+
+        Files.move(data.resolve("a"), data.resolve("elsewhere"));
+        store("a", pages);
+        reports = null;
+
+        assertThat(ofNewMember.chains()).isEqualTo(report(1).chains());
+        assertThat(ofNewMember.incidents()).hasSize(1).isEqualTo(report(1).incidents());
+    }
+
+    @Test
     void aLongOutageHidesNoOtherFault() throws IOException {
         store("a", pages(1, 1, HOUR, during(3000, 3001, MissReason.NODE_DOWN)));
         store("a", pages(2, 1, HOUR, during(2500, 2000, MissReason.REFUSED)));

@@ -40,6 +40,7 @@ import java.util.stream.Collectors;
 public final class MemberConnection implements AutoCloseable {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+    private static final Duration CATCHING_UP = Duration.ofSeconds(6);
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
     /** Devices that hang and links that end take their time. */
@@ -71,8 +72,15 @@ public final class MemberConnection implements AutoCloseable {
         return poller;
     }
 
+    /** Gives a member that is catching up a few seconds, because its advice would be wrong. */
     public ClusterReport status() {
         ClusterReport report = get(AdminRoute.STATUS);
+        if (report.catchesUp()) {
+            Poller.Wait wait = poller.start(CATCHING_UP);
+            while (report.catchesUp() && wait.again()) {
+                report = get(AdminRoute.STATUS);
+            }
+        }
         requireFloor(report.self(), report.members());
         return report;
     }

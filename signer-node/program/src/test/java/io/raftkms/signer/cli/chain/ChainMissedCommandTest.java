@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.RecordState;
 import io.raftkms.signer.admin.api.WeekReport;
+import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.RecordStates;
 import io.raftkms.signer.admin.report.SampleCluster;
@@ -44,7 +45,7 @@ class ChainMissedCommandTest {
     void saysFirstThatTheRecordHasStoppedBecauseTheNodeIsDown() throws IOException {
         ClusterReport status = new SampleCluster(1).stopNode("chain-1").report();
 
-        String text = missed(sixVotes(status, new RecordState.Newest(20_000, 1_000)), "chain-1");
+        String text = missed(sixVotes(status, new RecordState.Newest(20_000, 1_000, 6)), "chain-1");
 
         assertThat(text.replaceAll("\\s+", " "))
                 .startsWith("chain-1: the record stopped 20 s ago")
@@ -56,15 +57,25 @@ class ChainMissedCommandTest {
         ClusterReport status =
                 new SampleCluster(1).stopNode("chain-1").failRpc("chain-1").report();
 
-        assertThat(missed(sixVotes(status, new RecordState.Newest(20_000, 6_000)), "chain-1"))
+        assertThat(missed(sixVotes(status, new RecordState.Newest(20_000, 6_000, 6)), "chain-1"))
                 .startsWith("chain-1: the record stopped 20 s ago");
+    }
+
+    @Test
+    void aRecordThatLacksBlocksWhichRpcShowsIsCatchingUp() {
+        ChainStatus chain = new SampleCluster(1).recover("chain-1").report().chains().get(0);
+
+        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 1)).state())
+                .isEqualTo(RecordState.CATCHING_UP);
+        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 6)).state())
+                .isEqualTo(RecordState.STOPPED);
     }
 
     @Test
     void aPresentProblemComesBeforeTheCounts() throws IOException {
         ClusterReport status = new SampleCluster(1).stopNode("chain-1").report();
 
-        assertThat(missed(sixVotes(status, new RecordState.Newest(8_000, 6_000)), "chain-1"))
+        assertThat(missed(sixVotes(status, new RecordState.Newest(8_000, 6_000, 6)), "chain-1"))
                 .startsWith("chain-1 has a problem now");
     }
 
@@ -85,7 +96,7 @@ class ChainMissedCommandTest {
 
     @Test
     void theSameAgeIsUsualForASlowChain() throws IOException {
-        Map<String, Object> answers = sixVotes(new SampleCluster(1).report(), new RecordState.Newest(20_000, 6_000));
+        Map<String, Object> answers = sixVotes(new SampleCluster(1).report(), new RecordState.Newest(20_000, 6_000, 6));
 
         assertThat(missed(answers, "--chain-id", "chain-1"))
                 .contains("20 s ago")
@@ -163,7 +174,7 @@ class ChainMissedCommandTest {
                 null,
                 null,
                 "a long explanation ".repeat(9),
-                ids.stream().map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0)).toList());
+                ids.stream().map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false)).toList());
     }
 
     private String missed(Map<String, Object> answers, String... words) throws IOException {

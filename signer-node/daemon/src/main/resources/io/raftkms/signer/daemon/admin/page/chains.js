@@ -15,14 +15,16 @@ export class ChainTable {
   #filter = /** @type {HTMLInputElement} */ (find('#filter'));
   #unfolded = false;
   #allIncidents = false;
-  #chosen = /** @type {string | null} */ (null);
+  /** It is in the page's address, so that it outlasts a reload. */
+  #chosen = new URLSearchParams(location.hash.slice(1)).get('chain');
   #week = /** @type {import('./reports.js').Week | null} */ (null);
   #draw = () => {};
   #shown;
 
-  /** @param {(chains: import('./reports.js').Chain[]) => void} shown is told which chains the table shows */
+  /** @param {(chains: import('./reports.js').Chain[], total: number) => void} shown is told what the table shows */
   constructor(shown) {
     this.#shown = shown;
+    find('#past').toggleAttribute('open', this.#chosen !== null);
     this.#filter.addEventListener('input', () => this.#draw());
     find('#all').addEventListener('click', () => {
       this.#unfolded = !this.#unfolded;
@@ -34,16 +36,25 @@ export class ChainTable {
     });
     find('#tiles').addEventListener('click', event => {
       const id = /** @type {Element} */ (event.target).closest('button')?.dataset.chain ?? null;
-      this.#chosen = id === this.#chosen ? null : id;
-      this.#draw();
+      this.#choose(id === this.#chosen ? null : id);
       if (this.#chosen !== null) {
         find('#history').scrollIntoView({ block: 'nearest' });
       }
     });
     find('#all-chains').addEventListener('click', () => {
-      this.#chosen = null;
-      this.#draw();
+      const tile = find('#tiles [aria-pressed="true"]');
+      this.#filter.value = '';
+      this.#choose(null);
+      // The button has disappeared.
+      tile.focus();
     });
+  }
+
+  /** @param {string | null} id */
+  #choose(id) {
+    this.#chosen = id;
+    history.replaceState(null, '', id === null ? location.pathname : `#${new URLSearchParams({ chain: id })}`);
+    this.#draw();
   }
 
   /** @param {import('./reports.js').Week} week */
@@ -74,24 +85,28 @@ export class ChainTable {
       find('#all-chains').hidden = chosen === undefined;
       find('#past').hidden = status.chains.length === 0;
       find('#history').hidden = matching.length === 0;
+      find('#no-match').hidden = found.length > 0;
+      write(find('#no-match'), found.length > 0 ? '' : `No chain matches “${this.#filter.value.trim()}”.`);
       const strips = new Map(live.blocks.map(strip => [strip.chain_id, strip]));
       // Neither a prepared chain that is a problem, nor a signing chain that misses blocks, may be folded away.
       const urgency = (/** @type {import('./reports.js').Chain} */ { chain_id: id }) =>
-        listed.has(id) ? 2 : Number(matching.length > FEW && attendance(strips.get(id)).missed > 0);
+        listed.has(id) ? 2 : Number(attendance(strips.get(id)).missed > 0);
       const sorted = [...matching].sort((one, other) => urgency(other) - urgency(one));
       const chains = this.#unfolded ? sorted : sorted.slice(0, FEW);
       fillTable(
         '#chains',
         chains.map(chain => row(chain, live, strips.get(chain.chain_id), listed.has(chain.chain_id))),
-        (cell, index) => {
-          const chain = chains[index];
-          const [blocks, text] = children(cell, 2, 'div');
-          showBlocks(blocks, chain, strips.get(chain.chain_id));
-          write(text, explanation(chain, listed.has(chain.chain_id)));
+        {
+          explain: (cell, index) => {
+            const chain = chains[index];
+            const [blocks, text] = children(cell, 2, 'div');
+            showBlocks(blocks, chain, strips.get(chain.chain_id));
+            write(text, explanation(chain, listed.has(chain.chain_id)));
+          },
         },
       );
       showLegend(chains.some(chain => strips.has(chain.chain_id)));
-      this.#shown(chains);
+      this.#shown(chains, status.chains.length);
       find('#filter-row').hidden = status.chains.length <= FEW && wanted === '';
       find('#more-row').hidden = matching.length <= FEW;
       write(find('#more'), rest(sorted.slice(chains.length)));
@@ -156,15 +171,17 @@ function shade(chain, listed) {
  *
  * @param {import('./reports.js').Chain} chain
  * @param {import('./reports.js').Strip | undefined} strip
+ * @returns {import('./dom.js').Cell}
  */
 function missed(chain, strip) {
   if (chain.checked_blocks === null) {
     return NONE;
   }
   const seen = attendance(strip);
-  return seen.checked >= chain.checked_blocks
-    ? `${seen.missed} of ${seen.checked}`
-    : `${chain.missed_blocks} of ${chain.checked_blocks}`;
+  const [count, checked] =
+    seen.checked >= chain.checked_blocks ? [seen.missed, seen.checked] : [chain.missed_blocks, chain.checked_blocks];
+  const text = `${count} of ${checked}`;
+  return count ? { text, shade: 'warn' } : text;
 }
 
 /**

@@ -53,26 +53,59 @@ export function children(parent, count, tag) {
 }
 
 /**
+ * Gives an element one child for each key, in this order. A child stays with its key, and so does the focus.
+ *
+ * @param {Element} parent
+ * @param {string[]} keys all different
+ * @param {(index: number) => HTMLElement} make a new child
+ */
+export function keyed(parent, keys, make) {
+  const focused = document.activeElement;
+  const present = /** @type {HTMLElement[]} */ (Array.from(parent.children));
+  const byKey = new Map(present.map(child => [child.dataset.key, child]));
+  const wanted = keys.map((key, index) => byKey.get(key) ?? make(index));
+  const kept = new Set(wanted);
+  present.filter(child => !kept.has(child)).forEach(child => child.remove());
+  let next = parent.firstElementChild;
+  wanted.forEach((child, index) => {
+    child.dataset.key = keys[index];
+    if (child === next) {
+      next = child.nextElementSibling;
+    } else {
+      parent.insertBefore(child, next);
+    }
+  });
+  // An element that is moved loses the focus.
+  if (focused instanceof HTMLElement && focused !== document.activeElement) {
+    focused.focus({ preventScroll: true });
+  }
+  return wanted;
+}
+
+/**
  * Fills the body of a table, and hides its section if there are no rows.
  *
  * @param {string} selector
- * @param {Cell[][]} rows
- * @param {(cell: HTMLElement, index: number) => void} [explain] fills a cell below each row, across the table
+ * @param {(Cell | ((cell: HTMLElement) => void))[][]} rows a function fills its cell itself
+ * @param {object} [options]
+ * @param {(cell: HTMLElement, index: number) => void} [options.explain] fills a cell below each row, across the table
+ * @param {string[]} [options.keys] one for each row, if rows can move while they have the focus
  */
-export function fillTable(selector, rows, explain) {
+export function fillTable(selector, rows, { explain, keys = rows.map((_, index) => String(index)) } = {}) {
   const table = find(selector);
   const body = /** @type {HTMLTableSectionElement} */ (table.querySelector('tbody'));
   const heads = Array.from(table.querySelectorAll('thead th'), head => head.textContent ?? '');
   const step = explain === undefined ? 1 : 2;
-  while (body.rows.length > step * rows.length) {
-    body.deleteRow(-1);
-  }
+  keyed(
+    body,
+    keys.flatMap(key => [key, `below ${key}`].slice(0, step)),
+    index => (index % step === 0 ? newRow(heads) : newNote(heads.length)),
+  );
   rows.forEach((cells, index) => {
-    const row = body.rows[step * index] ?? addRow(body, heads);
-    cells.forEach((cell, column) => write(row.cells[column], cell));
+    const row = body.rows[step * index];
+    cells.forEach((cell, at) => (typeof cell === 'function' ? cell(row.cells[at]) : write(row.cells[at], cell)));
     if (explain !== undefined) {
-      const below = body.rows[step * index + 1] ?? addNote(body, heads.length);
-      explain(below.cells[0], index);
+      explain(body.rows[step * index + 1].cells[0], index);
       row.classList.add('explained');
     }
   });
@@ -82,11 +115,10 @@ export function fillTable(selector, rows, explain) {
 /**
  * The roles repeat what the elements mean: on a narrow screen the cells are no table cells to the browser.
  *
- * @param {HTMLTableSectionElement} body
  * @param {string[]} heads
  */
-function addRow(body, heads) {
-  const row = body.insertRow();
+function newRow(heads) {
+  const row = document.createElement('tr');
   row.setAttribute('role', 'row');
   heads.forEach((head, column) => {
     const cell = document.createElement(column === 0 ? 'th' : 'td');
@@ -100,12 +132,9 @@ function addRow(body, heads) {
   return row;
 }
 
-/**
- * @param {HTMLTableSectionElement} body
- * @param {number} columns
- */
-function addNote(body, columns) {
-  const row = body.insertRow();
+/** @param {number} columns */
+function newNote(columns) {
+  const row = document.createElement('tr');
   row.setAttribute('role', 'row');
   row.className = 'explanation';
   const cell = row.insertCell();

@@ -1,30 +1,30 @@
 import { causeName } from './blocks.js';
-import { fillTable, find, write } from './dom.js';
+import { children, fillList, fillTable, find, write } from './dom.js';
 import { counted, dayAndTime, duration, number } from './text.js';
 
 const FEW = 6;
 const NAMED = 3;
 
 /**
- * The rows of `raftkms chain missed`. If only some chains are wanted, the numbers are theirs.
+ * The part of an incident that concerns the wanted chains.
+ *
+ * @typedef {{incident: import('./reports.js').Incident, losses: import('./reports.js').Loss[], key: string,
+ *     beganMs: number, lastedMs: number, ongoing: boolean, blocks: number}} Part
+ */
+
+/**
+ * The rows of `raftkms chain missed`. If only some chains are wanted, the times and numbers are theirs.
  *
  * @param {import('./reports.js').Week | null} week
  * @param {Set<string>} wanted chain ids
  * @param {boolean} unfolded
  */
 export function showIncidents(week, wanted, unfolded) {
-  const all = week?.incidents.filter(one => one.chains.some(loss => wanted.has(loss.chain_id))) ?? [];
+  const all = parts(week?.incidents ?? [], wanted);
   // A few small incidents must not hide the bad night before them.
   const worst = all.reduce((most, one) => (one.blocks > most.blocks ? one : most), all[0]);
   const shown = all.filter((one, index) => unfolded || index < FEW || one.ongoing || one === worst);
-  fillTable(
-    '#incidents',
-    shown.map(one => row(one, wanted)),
-  );
-  document.querySelectorAll('#incidents [data-head="Chains"]').forEach((cell, index) => {
-    const losses = shown[index].chains.map(loss => `${loss.chain_id}: blocks ${loss.from} to ${loss.to}`);
-    cell.setAttribute('title', losses.join('\n'));
-  });
+  fillTable('#incidents', shown.map(row), { keys: shown.map(one => one.key) });
   find('#incidents').hidden = all.length === 0;
   find('#all-incidents').hidden = all.length <= FEW;
   write(find('#all-incidents'), unfolded ? 'Show fewer' : `Show all ${all.length} incidents`);
@@ -38,28 +38,85 @@ export function showIncidents(week, wanted, unfolded) {
 }
 
 /**
- * @param {import('./reports.js').Incident} incident
+ * The newest first.
+ *
+ * @param {import('./reports.js').Incident[]} incidents
  * @param {Set<string>} wanted
- * @returns {import('./dom.js').Cell[]}
+ * @returns {Part[]}
  */
-function row(incident, wanted) {
-  const losses = incident.chains.filter(loss => wanted.has(loss.chain_id));
-  const sum = (/** @type {'blocks' | 'proposals' | 'not_seen'} */ kind) =>
-    losses.reduce((total, loss) => total + loss[kind], 0);
-  const others = incident.chains.length - losses.length;
-  const names = losses.length > NAMED ? counted(losses.length, 'chain') : losses.map(loss => loss.chain_id).join(', ');
-  const lasted = duration(1000 * Math.max(1, Math.round(incident.duration_ms / 1000)));
+function parts(incidents, wanted) {
+  const names = incidents.map(incident => `${incident.time} ${incident.cause}`);
+  return incidents
+    .map((incident, index) => {
+      const losses = incident.chains.filter(loss => wanted.has(loss.chain_id));
+      const beganMs = Math.min(...losses.map(loss => Date.parse(loss.time)));
+      return {
+        incident,
+        losses,
+        // Incidents with the same time are neighbours.
+        key: `${names[index]} ${index - names.indexOf(names[index])}`,
+        beganMs,
+        lastedMs: Math.max(...losses.map(loss => Date.parse(loss.time) + loss.duration_ms)) - beganMs,
+        ongoing: losses.some(loss => loss.ongoing),
+        blocks: sum(losses, 'blocks'),
+      };
+    })
+    .filter(part => part.losses.length > 0)
+    .sort((one, other) => other.beganMs - one.beganMs);
+}
+
+/**
+ * @param {import('./reports.js').Loss[]} losses
+ * @param {'blocks' | 'proposals' | 'not_seen'} kind
+ */
+function sum(losses, kind) {
+  return losses.reduce((total, loss) => total + loss[kind], 0);
+}
+
+/**
+ * @param {Part} part
+ * @returns {(import('./dom.js').Cell | ((cell: HTMLElement) => void))[]}
+ */
+function row(part) {
+  const { incident, losses } = part;
+  const lasted = duration(1000 * Math.max(1, Math.round(part.lastedMs / 1000)));
   return [
-    dayAndTime(Date.parse(incident.time)),
-    incident.ongoing && incident.cause !== 'takeover' ? { text: `${lasted}, ongoing`, shade: 'bad' } : lasted,
-    others === 0 ? names : `${names} (also hit ${others} more)`,
+    dayAndTime(part.beganMs),
+    part.ongoing && incident.cause !== 'takeover' ? { text: `${lasted}, ongoing`, shade: 'bad' } : lasted,
+    cell => showChains(cell, part),
     ...(incident.not_seen > 0
-      ? ['?', '?', 'not seen', `no member has a record of ${counted(sum('not_seen'), 'block')}`]
+      ? ['?', '?', 'not seen', `no member has a record of ${counted(sum(losses, 'not_seen'), 'block')}`]
       : [
-          number(sum('blocks')),
-          number(sum('proposals')),
+          number(part.blocks),
+          number(sum(losses, 'proposals')),
           causeName(incident.cause),
           (incident.scattered ? 'scattered: ' : '') + incident.explanation,
         ]),
   ];
+}
+
+/**
+ * A tap or a key unfolds every chain with its heights.
+ *
+ * @param {HTMLElement} cell
+ * @param {Part} part
+ */
+function showChains(cell, { incident, losses }) {
+  const details = /** @type {HTMLDetailsElement} */ (children(cell, 1, 'details')[0]);
+  if (details.children.length === 0) {
+    details.append(document.createElement('summary'), document.createElement('ul'));
+  }
+  const [summary, list] = details.children;
+  const others = incident.chains.length - losses.length;
+  const names = losses.length > NAMED ? counted(losses.length, 'chain') : losses.map(loss => loss.chain_id).join(', ');
+  write(summary, others === 0 ? names : `${names} (also hit ${others} more)`);
+  // A hundred incidents of 400 chains are too many lines to keep folded.
+  const fill = () => fillList(list, details.open ? losses.map(loss => [heights(loss)]) : []);
+  details.ontoggle = fill;
+  fill();
+}
+
+/** @param {import('./reports.js').Loss} loss */
+function heights({ chain_id, from, to }) {
+  return `${chain_id}: ${from === to ? `block ${number(from)}` : `blocks ${number(from)} to ${number(to)}`}`;
 }

@@ -3,7 +3,7 @@ import { find, write } from './dom.js';
 import { LatencyPlot } from './latency.js';
 import { showLeaders } from './leaders.js';
 import { showProblems } from './problems.js';
-import { askMember, askWeek } from './reports.js';
+import { askMember, askWeek, LIMIT_MS } from './reports.js';
 import { showLinks, showMembers, showTolerance } from './tables.js';
 import { clock } from './text.js';
 import { showRecord } from './week.js';
@@ -11,14 +11,19 @@ import { showRecord } from './week.js';
 /** The page of the cluster: asks the member that serves it again and again, and shows what it answers. */
 
 const PAUSE_MS = 2000;
+/** A hidden page asks only for the sake of its title. */
+const HIDDEN_PAUSE_MS = 10_000;
 const WEEK_PAUSE_MS = 15_000;
 const SHADES = /** @type {const} */ ({ OK: 'good', DEGRADED: 'warn', DOWN: 'bad' });
 
 const chains = new ChainTable(showLinks);
 const latency = new LatencyPlot(find('#latency'));
 
-/** When the member answered last; null before its first answer. */
-let answeredAt = /** @type {number | null} */ (null);
+/** When the facts on the page were asked for; null before the first answer. */
+let factsAt = /** @type {number | null} */ (null);
+
+/** The timer for the next look; null during a look. */
+let nextLook = /** @type {number | null} */ (null);
 
 /** The last week that the member has sent and when, and the last question for it with the chains' states at that time. */
 const past = {
@@ -35,6 +40,7 @@ const past = {
  */
 function show(status, live) {
   const { overview, health } = status;
+  document.body.toggleAttribute('data-old', false);
   say(overview.headline, overview.verdict, SHADES[overview.verdict]);
   explain(health.cause, health.next);
   write(find('#health'), overview.cluster);
@@ -52,16 +58,34 @@ function show(status, live) {
   latency.show(live);
 }
 
-/** The old facts stay on the page, with the time at which they were true. */
-function showSilence() {
-  const since = answeredAt === null ? '' : ` since ${clock(Date.now() - answeredAt)}`;
-  const sentence = `UNKNOWN: this member has not answered${since}. Open the web UI of another member`;
-  say(sentence, sentence, 'idle');
+/**
+ * The old facts stay on the page, dimmed, below a heading that stays in view.
+ *
+ * @param {string} why
+ */
+function showOld(why) {
+  say(`UNKNOWN: ${why}`, `UNKNOWN: ${why}`, 'idle');
   explain(null, null);
-  write(find('#health'), '');
+  write(find('#health'), factsAt === null ? '' : `Everything below is from ${clock(Date.now() - factsAt)}.`);
   document.title = 'UNKNOWN raftkms';
+  document.body.toggleAttribute('data-old', true);
+}
+
+function showSilence() {
+  showOld('this member does not answer. Open the web UI of another member');
   showOldRecord();
   past.states = '';
+}
+
+/**
+ * A browser stops the timers of a page that is hidden, and a laptop those of all pages.
+ *
+ * @param {number} limitMs
+ */
+function expireAfter(limitMs) {
+  if (factsAt !== null && Date.now() - factsAt > limitMs && !document.body.hasAttribute('data-old')) {
+    showOld('waiting for this member');
+  }
 }
 
 /**
@@ -118,10 +142,17 @@ function showOldRecord() {
 
 async function look() {
   try {
+    const askedAt = Date.now();
     const [status, live] = await askMember();
-    answeredAt = Date.now();
+    if (status.overview.catching_up) {
+      showOld(`member ${status.self} is catching up`);
+      return;
+    }
+    factsAt = askedAt;
     show(status, live);
-    lookBack(status);
+    if (!document.hidden) {
+      lookBack(status);
+    }
   } catch (failure) {
     console.warn(failure);
     showSilence();
@@ -129,11 +160,25 @@ async function look() {
 }
 
 async function keepLooking() {
-  // A page that nobody sees costs the members nothing.
-  if (!document.hidden) {
-    await look();
-  }
-  setTimeout(keepLooking, PAUSE_MS);
+  nextLook = null;
+  await look();
+  nextLook = setTimeout(keepLooking, pauseMs());
 }
 
+function pauseMs() {
+  return document.hidden ? HIDDEN_PAUSE_MS : PAUSE_MS;
+}
+
+document.addEventListener('visibilitychange', () => {
+  if (!document.hidden) {
+    expireAfter(2 * PAUSE_MS);
+    if (nextLook !== null) {
+      clearTimeout(nextLook);
+      keepLooking();
+    }
+  }
+});
+// The browser suspends this page, which then could not correct its title.
+document.addEventListener('freeze', () => expireAfter(0));
+setInterval(() => expireAfter(pauseMs() + 2 * LIMIT_MS), 1000);
 keepLooking();

@@ -1,4 +1,4 @@
-import { children, find, write } from './dom.js';
+import { children, find, keyed, write } from './dom.js';
 
 /**
  * What needs attention, the worst first, each with what to do. As in `raftkms status`, problems that differ only in
@@ -27,8 +27,10 @@ export function showProblems(status) {
       .map(one => ofProblem(one, status)),
     ...status.keys.filter(key => key.paused_from !== null && key.paused_from > key.mark.height + 1).map(ofComingPause),
   ];
-  const groups = [...new Set(entries.map(entry => entry.kind))].map(kind => entries.filter(one => one.kind === kind));
-  children(find('#problems ul'), groups.length, 'li').forEach((item, index) => showGroup(item, groups[index]));
+  const kinds = [...new Set(entries.map(entry => entry.kind))];
+  const groups = kinds.map(kind => entries.filter(one => one.kind === kind));
+  const items = keyed(find('#problems ul'), kinds, () => document.createElement('li'));
+  items.forEach((item, index) => showGroup(item, groups[index]));
   find('#problems').hidden = entries.length === 0;
 }
 

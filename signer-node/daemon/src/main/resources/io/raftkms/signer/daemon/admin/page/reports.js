@@ -21,7 +21,8 @@
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
  * @typedef {{verdict: string, chain_id: string | null, state: string | null, member: string | null,
  *     cause: string, next: string | null, group: string}} Problem
- * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[]}} Overview
+ * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[],
+ *     catching_up: boolean}} Overview
  * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
  *     unfinished: string[]}} Shares
  * @typedef {{may_fail: number, sentence: string, needed_sites: string[], shares: Shares[]}} Tolerance
@@ -40,14 +41,15 @@
  * @typedef {{voted: number[], missed: number[], outside: number[], not_seen: number[], takeover?: number[]}} Periods
  * @typedef {{chain_id: string, record: RecordState, since: string | null, voted: number, missed: number,
  *     not_seen: number, periods: Periods}} ChainWeek
- * @typedef {{chain_id: string, from: number, to: number, blocks: number, proposals: number, not_seen: number}} Loss
+ * @typedef {{chain_id: string, from: number, to: number, blocks: number, proposals: number, not_seen: number,
+ *     time: string, duration_ms: number, ongoing: boolean}} Loss
  * @typedef {{time: string, duration_ms: number, ongoing: boolean, scattered: boolean, not_seen: number,
  *     blocks: number, cause: string, explanation: string, chains: Loss[]}} Incident
  * @typedef {{since: string, period_ms: number, chains: ChainWeek[], incidents: Incident[], unreachable: string[]}} Week
  */
 
 /** A member waits up to a second for the others before it answers. */
-const LIMIT_MS = 5000;
+export const LIMIT_MS = 5000;
 /** For its first answer, a member reads the files of a week. */
 const WEEK_LIMIT_MS = 60_000;
 

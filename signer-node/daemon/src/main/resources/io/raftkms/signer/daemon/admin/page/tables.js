@@ -82,8 +82,11 @@ function contact(member, self) {
 
 /**
  * @param {import('./reports.js').Chain[]} chains those whose links are shown, in their order
+ * @param {number} total how many chains the cluster has
  */
-export function showLinks(chains) {
+export function showLinks(chains, total) {
+  write(find('#links-note'), `Only the ${chains.length} of ${total} chains that “Chains now” shows.`);
+  find('#links-note').hidden = chains.length === total;
   fillTable(
     '#links',
     chains.flatMap(chain =>

@@ -9,14 +9,16 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
 const NUMBER = new Intl.NumberFormat('en');
-const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
-const DATE_AND_TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+/** The long style names the time zone. */
+const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'long' });
+const DATE_AND_TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 const DAY_AND_TIME = new Intl.DateTimeFormat('en-GB', {
   weekday: 'short',
   day: 'numeric',
   month: 'short',
   hour: '2-digit',
   minute: '2-digit',
+  timeZoneName: 'short',
 });
 
 /** @param {number} value */
@@ -54,7 +56,7 @@ export function clock(ageMs) {
 }
 
 /**
- * "Sat 2 Jan, 11:42", in the reader's time zone.
+ * "Sat 2 Jan, 11:42 CET", in the reader's time zone.
  *
  * @param {number} ms since 1970
  */

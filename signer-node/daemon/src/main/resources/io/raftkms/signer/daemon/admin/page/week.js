@@ -1,4 +1,4 @@
-import { children, find, write } from './dom.js';
+import { children, find, keyed, write } from './dom.js';
 import { counted, dayAndTime, duration, number } from './text.js';
 
 /** A tile for each chain, with its week. As in the strip of blocks, shapes say all that colours say. */
@@ -6,6 +6,12 @@ import { counted, dayAndTime, duration, number } from './text.js';
 /** Long ids often differ only in their last characters, so those are never cut off. */
 const TAIL = 7;
 const NAMED = 4;
+
+/** The states of a record that lacks the newest blocks. */
+const BEHIND = new Map([
+  ['catching_up', 'catching up'],
+  ['stopped', 'stopped'],
+]);
 
 const LEVELS = new Map([
   ['clean', 'none missed to a fault'],
@@ -16,14 +22,20 @@ const LEVELS = new Map([
 ]);
 
 /**
- * @param {import('./reports.js').Chain[]} chains
+ * Chains with a problem come first, and then those that have missed the most blocks.
+ *
+ * @param {import('./reports.js').Chain[]} found
  * @param {import('./reports.js').Week | null} week
  * @param {string | null} chosen the id of the chain that the rest of the page is limited to
  * @param {(chain: import('./reports.js').Chain) => import('./dom.js').Shade} shade
  */
-export function showTiles(chains, week, chosen, shade) {
+export function showTiles(found, week, chosen, shade) {
   const weeks = new Map(week?.chains.map(chain => [chain.chain_id, chain]));
-  children(find('#tiles'), chains.length, 'button').forEach((tile, index) => {
+  const urgency = (/** @type {import('./reports.js').Chain} */ chain) =>
+    shade(chain) === 'bad' ? Number.MAX_SAFE_INTEGER : missedToFaults(weeks.get(chain.chain_id));
+  const chains = [...found].sort((one, other) => urgency(other) - urgency(one));
+  const ids = chains.map(chain => chain.chain_id);
+  keyed(find('#tiles'), ids, () => document.createElement('button')).forEach((tile, index) => {
     const chain = chains[index];
     const past = weeks.get(chain.chain_id);
     const [name, verdict, periods] = children(tile, 3, 'span');
@@ -38,7 +50,7 @@ export function showTiles(chains, week, chosen, shade) {
     tile.setAttribute('aria-pressed', String(chain.chain_id === chosen));
     children(periods, past?.periods.voted.length ?? 0, 'span').forEach((shape, at) => {
       if (week !== null && past !== undefined) {
-        const [level, text] = period(past.periods, at, past.record.state === 'stopped');
+        const [level, text] = period(past.periods, at, past.record.state);
         shape.dataset.level = level;
         shape.title = `From ${dayAndTime(Date.parse(week.since) + at * week.period_ms)}: ${text}`;
       }
@@ -57,13 +69,18 @@ export function showTiles(chains, week, chosen, shade) {
  * @returns {import('./dom.js').Cell}
  */
 function outcome(past) {
-  if (past?.record.state === 'stopped') {
-    return { text: 'record stopped', shade: 'warn' };
-  }
   if (past?.record.state === 'unwatched') {
     return 'unknown: no RPC';
   }
-  return past?.since ? `${number(past.missed)} missed` : 'unknown';
+  const count = past?.since ? `${number(past.missed)} missed` : 'unknown';
+  const behind = BEHIND.get(past?.record.state ?? '');
+  const text = behind === undefined ? count : `${count}, ${behind}`;
+  return missedToFaults(past) > 0 || past?.record.state === 'stopped' ? { text, shade: 'warn' } : text;
+}
+
+/** @param {import('./reports.js').ChainWeek | undefined} past */
+function missedToFaults(past) {
+  return (past?.periods.takeover ?? []).reduce((rest, expected) => rest - expected, past?.missed ?? 0);
 }
 
 /** @param {import('./reports.js').ChainWeek | undefined} past */
@@ -83,18 +100,19 @@ function totals(past) {
  *
  * @param {import('./reports.js').Periods} periods
  * @param {number} at
- * @param {boolean} stopped whether the record has stopped
+ * @param {string} state of the record
  */
-function period({ voted, missed, outside, not_seen, takeover }, at, stopped) {
+function period({ voted, missed, outside, not_seen, takeover }, at, state) {
   const expected = takeover?.[at] ?? 0;
   const due = voted[at] + missed[at];
-  const cutShort = stopped && due > 0 && [voted, missed, outside].every(counts => !counts.slice(at + 1).some(Boolean));
+  const isLast = due > 0 && [voted, missed, outside].every(counts => !counts.slice(at + 1).some(Boolean));
+  const cutShort = isLast && BEHIND.has(state);
   const parts = [
     due > 0 && `${number(missed[at])} of ${counted(due, 'block')} missed`,
     expected > 0 && `${number(expected)} of them in a takeover`,
     outside[at] > 0 && `${number(outside[at])} outside the validator set`,
     not_seen[at] > 0 && `${number(not_seen[at])} not seen`,
-    cutShort && 'then the record stopped',
+    cutShort && (state === 'stopped' ? 'then the record stopped' : 'the record is catching up'),
   ];
   const text = parts.filter(Boolean).join(', ') || 'not seen';
   if (missed[at] > expected) {
@@ -130,9 +148,11 @@ export function showRecord(week, trouble) {
   find('#stopped').hidden = warnings.length === 0;
   const ages = inState('current').flatMap(chain => chain.record.age_ms ?? []);
   const unwatched = inState('unwatched').length;
+  const behind = inState('catching_up').length;
   const notes = [
+    behind > 0 && `The record is catching up on ${counted(behind, 'chain')}.`,
     ages.length > 0 &&
-      `The ${stopped.length > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(1000, ...ages))} old.`,
+      `The ${stopped.length + behind > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(1000, ...ages))} old.`,
     unwatched > 0 && `Without RPC, misses are unknown on ${counted(unwatched, 'chain')}.`,
     ...(week?.unreachable ?? []).map(member => `The record of member ${member} could not be read.`),
   ];
