@@ -31,6 +31,8 @@ var phases = map[string]func(*fleet){
 	"failover":      (*fleet).failover,
 	"second-signer": (*fleet).secondSigner,
 	"showcase":      (*fleet).showcase,
+	"commands":      (*fleet).commands,
+	"audit":         (*fleet).audit,
 }
 
 // What the nodes have seen during one measurement.
@@ -98,7 +100,7 @@ func run(chosen []string) bool {
 		f.chains = append(f.chains, newChain(i, &f.tally))
 	}
 	f.start()
-	if slices.Contains(chosen, "showcase") {
+	if slices.Contains(chosen, "showcase") || slices.Contains(chosen, "commands") {
 		f.prepareShowcase()
 	}
 	f.add(f.chains)

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a
@@ -116,6 +117,13 @@ public final class LedgerState {
     /** All enrolled keys, sorted by chain id and then by key. */
     public List<KeyState> keys() {
         return ascending;
+    }
+
+    /** The enrolled keys of one chain, sorted by key. */
+    public List<KeyState> keysOf(String chainId) {
+        int first = firstWhere(key -> key.chainId().compareTo(chainId) >= 0);
+        return List.copyOf(
+                ascending.subList(first, firstWhere(key -> key.chainId().compareTo(chainId) > 0)));
     }
 
     /** The definitions of chains and relays, by name. The same object is returned until one of them changes. */
@@ -235,22 +243,25 @@ public final class LedgerState {
         return new LedgerState(version, ascending, Collections.unmodifiableSortedMap(next));
     }
 
+    /** The key's index, or -1 minus the index at which it belongs. */
     private int place(KeyId key) {
+        int at = firstWhere(other -> other.compareTo(key) >= 0);
+        return at < ascending.size() && ascending.get(at).key().compareTo(key) == 0 ? at : -at - 1;
+    }
+
+    /** A binary search, for a condition that also holds for all later keys. Returns the number of keys if it never holds. */
+    private int firstWhere(Predicate<KeyId> reached) {
         int low = 0;
-        int high = ascending.size() - 1;
-        while (low <= high) {
+        int high = ascending.size();
+        while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = ascending.get(middle).key().compareTo(key);
-            if (order == 0) {
-                return middle;
-            }
-            if (order < 0) {
-                low = middle + 1;
+            if (reached.test(ascending.get(middle).key())) {
+                high = middle;
             } else {
-                high = middle - 1;
+                low = middle + 1;
             }
         }
-        return -low - 1;
+        return low;
     }
 
     @Override

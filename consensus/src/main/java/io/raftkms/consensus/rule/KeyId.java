@@ -15,8 +15,8 @@ public record KeyId(String chainId, ConsensusPublicKey publicKey) implements Com
     /** The same value as CometBFT's {@code MaxChainIDLen}. */
     public static final int MAX_CHAIN_ID_CHARACTERS = 50;
 
-    private static final Comparator<KeyId> ORDER = Comparator.comparing(KeyId::chainId)
-            .thenComparing(key -> key.publicKey().type().wireName())
+    private static final Comparator<KeyId> ON_ONE_CHAIN = Comparator.comparing(
+                    (KeyId key) -> key.publicKey().type().wireName())
             .thenComparing(key -> key.publicKey().bytes(), ByteString.unsignedLexicographicalComparator());
 
     public KeyId {
@@ -40,6 +40,7 @@ public record KeyId(String chainId, ConsensusPublicKey publicKey) implements Com
 
     @Override
     public int compareTo(KeyId other) {
-        return ORDER.compare(this, other);
+        int byChain = chainId.compareTo(other.chainId);
+        return byChain != 0 ? byChain : ON_ONE_CHAIN.compare(this, other);
     }
 }

@@ -37,6 +37,25 @@ class LedgerStateTest {
             reserve(ENROLLED, KEY, prevote(5, 0, 'A')).next();
 
     @Test
+    void findsTheKeysOfEachChainAmongItsNeighbours() {
+        LedgerState state = LedgerState.EMPTY;
+        for (String chain : List.of("b", "d", "b-1", "a", "D")) {
+            for (int key = 1; key <= chain.length(); key++) {
+                state = enrol(state, TestKeys.key(chain, key), new Enrolment.NewChain(1))
+                        .next();
+            }
+        }
+
+        assertThat(state.keysOf("b-1")).hasSize(3);
+        for (String chain : List.of("0", "D", "a", "b", "b-", "b-1", "c", "d", "e")) {
+            assertThat(state.keysOf(chain))
+                    .isEqualTo(state.keys().stream()
+                            .filter(key -> key.key().chainId().equals(chain))
+                            .toList());
+        }
+    }
+
+    @Test
     void changesNothingOnNoop() {
         Transition transition = SIGNED.apply(new Entry(1, new Command.Noop()), 1);
 

@@ -13,7 +13,11 @@ import io.raftkms.signer.config.Section.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -58,15 +62,32 @@ public final class TmkmsFile {
 
     private final Reading whole;
     private final Path file;
-    private final TomlTable toml;
     private final List<KeyTable> keys = new ArrayList<>();
+    private final Map<String, TomlTable> chains = new LinkedHashMap<>();
+    private final Map<String, List<TomlTable>> nodesByChain = new HashMap<>();
+    private final Map<String, List<KeyTable>> keysByChain = new HashMap<>();
 
     private TmkmsFile(Reading whole, TomlTable toml) {
         this.whole = whole;
         this.file = whole.file();
-        this.toml = toml;
         tables(toml.get("providers"))
                 .forEach(providers -> providers.entrySet().forEach(one -> findKeys(one.getKey(), one.getValue())));
+        tables(toml.get("chain"))
+                .forEach(chain -> strings(chain.get("id")).forEach(id -> chains.putIfAbsent(id, chain)));
+        tables(toml.get("validator")).forEach(node -> {
+            if (node.get("chain_id") instanceof String id) {
+                nodesByChain.computeIfAbsent(id, none -> new ArrayList<>()).add(node);
+            }
+        });
+        for (KeyTable key : keys) {
+            Stream.concat(
+                            strings(key.toml().get("chain_id")),
+                            strings(key.toml().get("chain_ids")))
+                    .distinct()
+                    .forEach(id -> keysByChain
+                            .computeIfAbsent(id, none -> new ArrayList<>())
+                            .add(key));
+        }
     }
 
     /** @throws CommandException if the file cannot be read, or is not TOML */
@@ -85,10 +106,7 @@ public final class TmkmsFile {
 
     /** In the order of the file. */
     public List<String> chainIds() {
-        return tables(toml.get("chain"))
-                .flatMap(chain -> strings(chain.get("id")))
-                .distinct()
-                .toList();
+        return List.copyOf(chains.keySet());
     }
 
     /** Whether the chain has a node or a key. */
@@ -112,10 +130,7 @@ public final class TmkmsFile {
      * @throws CommandException with every mistake in the settings that the chain needs
      */
     public Chain chain(String id) {
-        TomlTable own = tables(toml.get("chain"))
-                .filter(chain -> id.equals(chain.get("id")))
-                .findFirst()
-                .orElseThrow();
+        TomlTable own = Objects.requireNonNull(chains.get(id));
         // Forks have more formats, and the format only gives the chain an address prefix.
         boolean knownFormat =
                 section(ChainSettings.TABLE, own, whole.lenient(Set.of())).isSound(ChainSettings.KEY_FORMAT);
@@ -159,16 +174,11 @@ public final class TmkmsFile {
     }
 
     private List<KeyTable> keysOf(String id) {
-        return keys.stream()
-                .filter(key -> id.equals(key.toml().get("chain_id"))
-                        || strings(key.toml().get("chain_ids")).anyMatch(id::equals))
-                .toList();
+        return keysByChain.getOrDefault(id, List.of());
     }
 
     private List<TomlTable> nodesOf(String id) {
-        return tables(toml.get("validator"))
-                .filter(node -> id.equals(node.get("chain_id")))
-                .toList();
+        return nodesByChain.getOrDefault(id, List.of());
     }
 
     private static Section section(Table table, TomlTable toml, Reading reading) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure why the intent is refused, or has to wait
  * @param waits whether the failure may go away by itself
  * @param calls what to submit, in this order
+ * @param horcruxKey the file with which the chain's old signer can sign. Only the command can see whether it still exists
  */
 @NullMarked
 public record PlanReport(
@@ -22,7 +23,25 @@ public record PlanReport(
         @Nullable FailureReport failure,
         boolean waits,
         @Nullable Question question,
-        List<Call> calls) {
+        List<Call> calls,
+        @Nullable String horcruxKey) {
+    /** For a chain that does not come from Horcrux. */
+    public PlanReport(
+            List<String> notes,
+            @Nullable EnrolmentReport result,
+            @Nullable String file,
+            @Nullable FailureReport failure,
+            boolean waits,
+            @Nullable Question question,
+            List<Call> calls) {
+        this(notes, result, file, failure, waits, question, calls, null);
+    }
+
+    public PlanReport from(@Nullable ChainOrigin origin) {
+        return new PlanReport(
+                notes, result, file, failure, waits, question, calls, origin == null ? null : origin.horcruxKey());
+    }
+
     /** A statement that the operator has to make first. */
     public record Question(String statement, long height) {}
 

@@ -72,5 +72,14 @@ public record WeekReport(
             List<Loss> chains) {}
 
     /** One chain's share of an incident, between two heights. {@code time}, {@code durationMs} and {@code ongoing} are its own. */
-    public record Loss(String chainId, long from, long to, long blocks, long proposals, long notSeen, String time, long durationMs, boolean ongoing) {}
+    public record Loss(
+            String chainId,
+            long from,
+            long to,
+            long blocks,
+            long proposals,
+            long notSeen,
+            String time,
+            long durationMs,
+            boolean ongoing) {}
 }

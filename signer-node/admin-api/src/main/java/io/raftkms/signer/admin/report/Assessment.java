@@ -241,11 +241,20 @@ public final class Assessment {
     public Optional<Problem> ofKey(
             KeyId key, Optional<ClusterReport.Member> signer, Function<KeyId, Advice> enrolling) {
         ChainJudge judge = judges.get(key.chainId());
-        Optional<KeyReport> enrolled = report.key(key);
+        Optional<KeyReport> enrolled = enrolled(key);
         if (judge == null || enrolled.isEmpty()) {
             return Optional.of(report.complete(NotReady.notEnrolled(key.chainId(), enrolling.apply(key))));
         }
         return judge.keys().ofKey(enrolled.get(), signer).map(trouble -> report.complete(trouble.why()));
+    }
+
+    /** The ledger's entry for a key; empty if the key is not enrolled. */
+    public Optional<KeyReport> enrolled(KeyId key) {
+        String publicKey = key.publicKey().hex();
+        return judge(key.chainId()).stream()
+                .flatMap(chain -> chain.evidence().keys().stream())
+                .filter(one -> one.publicKey().equals(publicKey))
+                .findFirst();
     }
 
     /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */

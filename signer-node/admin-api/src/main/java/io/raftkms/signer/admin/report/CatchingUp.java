@@ -17,11 +17,13 @@ final class CatchingUp {
     private CatchingUp() {}
 
     static Optional<Problem> of(ClusterReport report) {
-        Optional<MemberPlace> own = report.answering(report.self()).map(self -> self.facts().place());
+        Optional<MemberPlace> own =
+                report.answering(report.self()).map(self -> self.facts().place());
         boolean thawed = own.filter(MemberPlace::thawed).isPresent();
         boolean young = report.assessment().connections().isYoung(report.self()) && report.leader() != null;
         boolean catchesUp = (thawed && missesOthers(report))
-                || ((thawed || young) && own.filter(place -> isBehind(place, report)).isPresent());
+                || ((thawed || young)
+                        && own.filter(place -> isBehind(place, report)).isPresent());
         return catchesUp
                 ? Optional.of(ProblemKind.MEMBER_STARTING
                         .seen("member " + report.self() + " is catching up", "wait a few seconds")
@@ -38,7 +40,8 @@ final class CatchingUp {
     }
 
     private static boolean isBehind(MemberPlace own, ClusterReport report) {
-        long tolerated = own.appliedIndex() + (long) ENTRIES_PER_KEY * report.keys().size();
+        long tolerated =
+                own.appliedIndex() + (long) ENTRIES_PER_KEY * report.keys().size();
         return report.answering().stream()
                 .map(member -> member.facts().place())
                 .anyMatch(other -> other != null && other.appliedIndex() > tolerated);

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param withRefusals the same links as they were reported
  * @param misdirected links of other chains on which a node has asked for this chain
  * @param observed what the leader's RPC shows
+ * @param traits the chain's settings on each member that has any, by the member's name
  * @param definedOn what each member says about the cluster's definition of the chain, by the member's name
  * @param definition the same of the member that was asked; empty for a chain that is only in configuration files
  */
@@ -45,6 +46,7 @@ record ChainEvidence(
         List<HeldLink> withRefusals,
         List<HeldLink> misdirected,
         Optional<ChainObservation> observed,
+        Map<String, ChainFacts.Traits> traits,
         Map<String, DefinedChain> definedOn,
         Optional<DefinedChain> definition) {
     private static final int RECENT_BLOCKS = 10;
@@ -56,6 +58,12 @@ record ChainEvidence(
     static List<ChainEvidence> all(ClusterReport report, KeyTable table) {
         Map<String, ChainObservation> observed = new HashMap<>();
         report.ofLeader().observed().forEach(one -> observed.put(one.chainId(), one));
+        Map<String, Map<String, ChainFacts.Traits>> traits = new HashMap<>();
+        for (ClusterReport.Member member : report.answering()) {
+            for (ChainFacts.Traits one : member.facts().chains().traits()) {
+                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>()).putIfAbsent(member.name(), one);
+            }
+        }
         Map<String, Map<String, DefinedChain>> defined = DefinedChain.byChainAndMember(report.members());
         Map<String, List<KeyReport>> enrolled = report.keys().stream().collect(groupingBy(KeyReport::chainId));
         Map<String, List<HeldLink>> links = HeldLink.all(MembersReport.of(report))
@@ -85,6 +93,7 @@ record ChainEvidence(
                     own,
                     misdirected.getOrDefault(Optional.of(id), List.of()),
                     Optional.ofNullable(observed.get(id)),
+                    traits.getOrDefault(id, Map.of()),
                     said,
                     // Another member may accept a new definition a moment earlier than the member that was asked.
                     report.nearest(said.keySet()).map(said::get)));
@@ -134,6 +143,10 @@ record ChainEvidence(
                     }
                 })
                 .toList();
+    }
+
+    Optional<ChainFacts.Traits> traitsOn(ClusterReport.Member member) {
+        return Optional.ofNullable(traits.get(member.name()));
     }
 
     /** The unsealed keys that a member has. */

@@ -72,10 +72,6 @@ public record ChainFacts(
      */
     public record Traits(String chainId, String network, String addressPrefix) {}
 
-    Optional<Traits> traitsOf(String chainId) {
-        return traits.stream().filter(one -> one.chainId().equals(chainId)).findFirst();
-    }
-
     /** @param enrolling the command that enrols a key */
     public static ChainFacts of(
             LedgerState ledger,

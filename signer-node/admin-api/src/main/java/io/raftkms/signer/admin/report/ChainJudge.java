@@ -185,7 +185,10 @@ final class ChainJudge {
                 verdict(state, reason, waits) == Verdict.DOWN
                         && !why.map(misses::votesAgain).orElse(false),
                 misses.measured().map(Miss::cause).orElse(null),
-                chain.observed().filter(seen -> seen.trouble() == null).map(ChainObservation::height).orElse(null),
+                chain.observed()
+                        .filter(seen -> seen.trouble() == null)
+                        .map(ChainObservation::height)
+                        .orElse(null),
                 chain.jail().orElse(null));
     }
 
@@ -257,8 +260,7 @@ final class ChainJudge {
     private List<ChainStatus.Address> addresses() {
         Optional<String> prefix = report.answering().stream()
                 .sorted(Comparator.comparing(member -> !member.name().equals(report.self())))
-                .flatMap(member ->
-                        member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::addressPrefix).stream())
+                .flatMap(member -> chain.traitsOn(member).map(ChainFacts.Traits::addressPrefix).stream())
                 .filter(AddressPrefix::isValid)
                 .findFirst()
                 .or(() -> AddressPrefix.ofChainId(chain.id()));
@@ -293,7 +295,9 @@ final class ChainJudge {
                 // A node that syncs again has asked for old heights, which says nothing about the mark.
                 .filter(refusal -> chain.nodes().syncingAt() == null
                         || !refusal.reason().equals(Optional.of(ReasonCode.HEIGHT_REGRESSION)));
-        return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain));
+        return keys.find()
+                .or(() -> mismatch(request))
+                .or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain));
     }
 
     /**

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.KeyReport;
 import java.util.Collection;
 import java.util.List;
@@ -76,15 +75,6 @@ public record ClusterReport(
     /** Empty if neither the ledger nor a member or relay has the chain. */
     public Optional<ChainStatus> chain(String id) {
         return assessment().judge(id).map(ChainJudge::status);
-    }
-
-    /** The ledger's entry for a key; empty if the key is not enrolled. */
-    public Optional<KeyReport> key(KeyId id) {
-        String publicKey = id.publicKey().hex();
-        return keys.stream()
-                .filter(key ->
-                        key.chainId().equals(id.chainId()) && key.publicKey().equals(publicKey))
-                .findFirst();
     }
 
     /** OK, DEGRADED or DOWN, and what is wrong; in the JSON too. */

@@ -35,7 +35,10 @@ final class Consequences {
         boolean noNode = NO_NODE.contains(code);
         return switch (kind) {
             case MISSED_BLOCKS, LOST_PROPOSALS, NIL_VOTES ->
-                cause.severity() == Verdict.DOWN || code == ChainState.PAUSED || code == ChainState.REFUSED || code == ProblemKind.RESUMED;
+                cause.severity() == Verdict.DOWN
+                        || code == ChainState.PAUSED
+                        || code == ChainState.REFUSED
+                        || code == ProblemKind.RESUMED;
             case RPC_FAILING -> noNode || code == ChainState.WAITING_FOR_NODE;
             case CONFIRMATION_BLOCKED -> noNode && rpcFails;
             case BLOCKS_NOT_SEARCHED -> (noNode && rpcFails) || code == ProblemKind.RPC_FAILING;

@@ -32,4 +32,4 @@ public record MemberPlace(
         String site,
         Drill drill,
         List<ShareFacts> shares,
-@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean thawed) {}
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean thawed) {}

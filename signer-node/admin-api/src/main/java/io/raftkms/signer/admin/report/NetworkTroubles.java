@@ -202,7 +202,7 @@ final class NetworkTroubles {
     }
 
     private Optional<String> setting(Member member) {
-        return member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::network);
+        return chain.traitsOn(member).map(ChainFacts.Traits::network);
     }
 
     private boolean has(Member member) {

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * @param resumedMs by chain id, how long ago the member saw a pause end; only for the last minutes
  */
 public record ProcedureFacts(
-        List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes,
+        List<InheritedKey> recovering,
+        List<InheritedKey> growing,
+        List<Renamed> renamed,
+        List<PreparedNode> nodes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> resumedMs) {
     /** For facts that leave the procedures out. */
     public static final ProcedureFacts NONE = new ProcedureFacts(List.of(), List.of(), List.of(), List.of());
@@ -36,7 +39,10 @@ public record ProcedureFacts(
 
     /** Without a resumed chain. */
     public ProcedureFacts(
-            List<InheritedKey> recovering, List<InheritedKey> growing, List<Renamed> renamed, List<PreparedNode> nodes) {
+            List<InheritedKey> recovering,
+            List<InheritedKey> growing,
+            List<Renamed> renamed,
+            List<PreparedNode> nodes) {
         this(recovering, growing, renamed, nodes, Map.of());
     }
 

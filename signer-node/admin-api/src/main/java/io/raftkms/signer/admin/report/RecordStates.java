@@ -10,6 +10,9 @@ public final class RecordStates {
     /** A block has the time of the votes before it, and is recorded only when the next block has made its commit final. */
     private static final int BLOCKS_BEHIND = 4;
 
+    /** The leader reads back at most 3,600 blocks, so a record that lacks clearly more is not catching up. */
+    private static final int MOST_READ_BACK = 4_000;
+
     private static final long READING_MS = 10_000;
 
     /** Leaves room for a change of the leader, and for the blocks that a leader has not handed over yet. */
@@ -33,15 +36,17 @@ public final class RecordStates {
         if (!hasRpc && chain.checkedBlocks() == null && chain.rpcTrouble() == null) {
             return new RecordState(RecordState.UNWATCHED, ageMs, problem, chain.next());
         }
-        String overdue = lacksShownBlocks(chain, newest) ? RecordState.CATCHING_UP : RecordState.STOPPED;
-        return new RecordState(isOverdue(chain, newest) ? overdue : RecordState.CURRENT, ageMs, problem, chain.next());
-    }
-
-    private static boolean lacksShownBlocks(ChainStatus chain, RecordState.@Nullable Newest newest) {
-        return newest != null
-                && newest.height() > 0
-                && chain.newestBlock() != null
-                && chain.newestBlock() > newest.height() + BLOCKS_BEHIND;
+        if (!isOverdue(chain, newest)) {
+            return new RecordState(RecordState.CURRENT, ageMs, problem, chain.next());
+        }
+        long lacking = newest == null || newest.height() == 0 || chain.newestBlock() == null
+                ? 0
+                : chain.newestBlock() - newest.height();
+        if (lacking > MOST_READ_BACK && problem == null) {
+            problem = "RPC shows newer blocks, but the leader does not record them";
+        }
+        boolean catchesUp = lacking > BLOCKS_BEHIND && lacking <= MOST_READ_BACK;
+        return new RecordState(catchesUp ? RecordState.CATCHING_UP : RecordState.STOPPED, ageMs, problem, chain.next());
     }
 
     private static boolean isOverdue(ChainStatus chain, RecordState.@Nullable Newest newest) {

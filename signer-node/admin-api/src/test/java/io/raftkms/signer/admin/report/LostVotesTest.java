@@ -264,7 +264,10 @@ class LostVotesTest {
         cluster.relays.put("val-1", new LinkFactsBuilder(CHAIN, NODE, "dialing").build());
         assertThat(problem().severity()).isEqualTo(Verdict.DOWN);
 
-        cluster.relays.put("val-1", ReportSketch.link(NODE, "201/0/prevote", 40_000L, ReasonCode.PAUSED).withoutFailures());
+        cluster.relays.put(
+                "val-1",
+                ReportSketch.link(NODE, "201/0/prevote", 40_000L, ReasonCode.PAUSED)
+                        .withoutFailures());
         cluster.observe(200, true, 0.4, false);
         assertThat(cluster.steps()).contains("RESTART_NODE");
     }

@@ -155,7 +155,11 @@ final class ReportSketch {
                 leads ? links : List.of(),
                 (defined || inFile) && !withoutKey.contains(name) ? held : List.of(),
                 null,
-                new MemberPlaceBuilder().appliedIndex(leads ? appliedHere : 57).entryVersion(5).thawed(leads && thawed).build(),
+                new MemberPlaceBuilder()
+                        .appliedIndex(leads ? appliedHere : 57)
+                        .entryVersion(5)
+                        .thawed(leads && thawed)
+                        .build(),
                 null,
                 null,
                 null,

@@ -96,7 +96,8 @@ public final class SampleShares {
                 null,
                 is.contains("fra") ? "fra" : null,
                 null,
-                keyless || is.contains("whole") ? List.of() : List.of(share), false);
+                keyless || is.contains("whole") ? List.of() : List.of(share),
+                false);
         List<MemberFacts.Key> keys = keyless
                 ? List.of()
                 : List.of(new MemberFacts.Key("chain-1", KEY, is.contains("whole") || fitting.size() >= threshold));

@@ -78,7 +78,8 @@ class StoredKeyHoldersTest {
                 case "none" -> List.of();
                 default -> List.of(new StoredKeyFacts("A6F4BC32", word, false));
             };
-            MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of(), false);
+            MemberPlace place =
+                    new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of(), false);
             MemberFacts facts = new MemberFactsBuilder("1")
                     .place(place)
                     .follows("a")

@@ -88,7 +88,8 @@ class ToleranceTest {
                     .mapToObj(i -> new MemberFacts.Key(
                             "chain-" + i, SampleShares.KEY, holders.get(i).contains(name)))
                     .toList();
-            MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of(), false);
+            MemberPlace place =
+                    new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of(), false);
             MemberFacts facts = new MemberFactsBuilder("1")
                     .keys(held)
                     .place(place)

@@ -191,7 +191,8 @@ public final class AuditCommand extends CommandGroup {
                 if (!line.time().isBefore(first)
                         && line.time().isBefore(end)
                         && (kind == null || kind.equals(line.kind()))) {
-                    out.println(asJson ? line.text() : line.summary());
+                    // Unlike println, this does not flush each of millions of lines.
+                    out.print((asJson ? line.text() : line.summary()) + "\n");
                 }
             });
             if (unreadable > 0) {

@@ -50,6 +50,9 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
     /** The member may have to fetch a week from the others. */
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
+    /** A member that has just started first reads the whole week of each chain, and yields to votes meanwhile. */
+    private static final Duration FOR_EACH_CHAIN = Duration.ofSeconds(1);
+
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The chain id. Default: all chains.")
     private @Nullable String id;
 
@@ -81,7 +84,10 @@ public final class ChainMissedCommand extends MemberCommand<Record> {
     @Override
     protected Record ask(MemberConnection connection) {
         if (id == null) {
-            return connection.get(AdminRoute.WEEK, LIMIT);
+            return connection.get(
+                    AdminRoute.WEEK,
+                    LIMIT.plus(FOR_EACH_CHAIN.multipliedBy(
+                            connection.ledger().keys().size())));
         }
         MissedReport report = connection.call(AdminRoute.MISSED, new MissedRequest(id, height), LIMIT);
         if (!report.watched() && report.voted() + report.missed() + report.outside() == 0) {

@@ -139,7 +139,8 @@ final class MissedText {
                                 : "Where it continues, the record")
                         + " is at most " + DurationText.ofMillis(ageMs) + " old."));
         named(report, chain -> chain.record().catchingUp())
-                .ifPresent(names -> sentences.add("The record is catching up on " + names + ", so the newest misses may be absent."));
+                .ifPresent(names -> sentences.add(
+                        "The record is catching up on " + names + ", so the newest misses may be absent."));
         named(report, chain -> is(chain, RecordState.UNWATCHED))
                 .ifPresent(names -> sentences.add("Without RPC, misses are unknown on " + names + "."));
         named(report, chain -> is(chain, RecordState.CURRENT) && chain.since() == null)

@@ -404,6 +404,10 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         private static String described(KeyFacts.Share share) {
+            if (share.generation().isPresent()) {
+                return share.index() + " of generation " + share.generation().get() + "; Horcrux needs the threshold "
+                        + share.threshold().orElseThrow();
+            }
             String threshold = share.threshold()
                     .map(found -> ", threshold " + found + (share.shard() ? " in its config.yaml" : ""))
                     .orElse("");

@@ -196,8 +196,8 @@ public final class StateCommand extends CommandGroup {
                     .withIf(given.height() != null, "--height", given.height())
                     .withIf(given.round() != null, "--round", given.round(), "--step", given.step())
                     .withIf(higherState.given(), HigherStateOption.NAME);
-            return new MarkChange(connection, same, this::say)
-                    .besideTmkms(environment.directory())
+            return new MarkChange(environment, connection, same, this::say)
+                    .besideTmkms()
                     .runOrSend(
                             PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE)
                                     .statingIf(higherState.given(), Statement.IGNORE_HIGHER_STATE),
@@ -267,7 +267,7 @@ public final class StateCommand extends CommandGroup {
             Remedy same = Remedy.run("state lower")
                     .with(key.words(), position.words())
                     .withIf(forgetRecent, "--forget-recent");
-            return new MarkChange(connection, same, this::say).lower(this::request);
+            return new MarkChange(environment, connection, same, this::say).lower(this::request);
         }
 
         private LowerRequest request(String reason) {

@@ -74,7 +74,8 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
                         key.words(),
                         rpc.stream().flatMap(url -> Stream.of("--rpc", url)).toList(),
                         rpcCa.words());
-        return new MarkChange(connection, same, this::say).awaitConfirmation(request, Duration.ofSeconds(seconds));
+        return new MarkChange(environment, connection, same, this::say)
+                .awaitConfirmation(request, Duration.ofSeconds(seconds));
     }
 
     @Override

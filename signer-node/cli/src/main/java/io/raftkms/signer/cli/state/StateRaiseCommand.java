@@ -111,8 +111,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
                                 .flatMap(url -> Stream.of("--rpc", url.toString()))
                                 .toList(),
                         rpcCa.words());
-        MarkChange change =
-                new MarkChange(connection, chainWaits.addTo(same), this::say).besideTmkms(environment.directory());
+        MarkChange change = new MarkChange(environment, connection, chainWaits.addTo(same), this::say).besideTmkms();
         if (chainWaits.given() || !rpc.isEmpty()) {
             return change.run(request).asRaise();
         }

@@ -27,7 +27,7 @@ final class PathRoles {
     static final Set<String> WRITES_HERE = Set.of("chain remove", "chain rename", "drill failover", "drill site");
 
     /** These commands check that the key has left the home of Horcrux, which the member's user cannot enter. */
-    static final Set<String> FINDS_OLD_KEY = Set.of("chain take-over");
+    static final Set<String> FINDS_OLD_KEY = Set.of("chain take-over", "state init", "state import");
 
     /** These commands write keys with fixed names into the directory of {@code --out}, which is the current one by default. */
     static final Map<String, List<String>> KEYS_IN_DIRECTORY =

@@ -97,7 +97,8 @@ public final class SampleMembers {
                 null,
                 null,
                 null,
-                bare || locked ? List.of() : plain.shares(), false);
+                bare || locked ? List.of() : plain.shares(),
+                false);
         List<DefinedChain> defined = inFile
                 ? List.of()
                 : List.of(new DefinedChain("chain-1", false, null, null, ADDRESS, null, null, null, null));

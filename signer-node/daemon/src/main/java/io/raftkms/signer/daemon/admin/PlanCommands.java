@@ -88,27 +88,27 @@ public final class PlanCommands implements RouteGroup {
         Optional<String> remoteLeader =
                 view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
         KeyId key = intent.key();
-        return highestShown(request, key)
-                .thenCompose(position -> ledger.planning()
+        Optional<ShownPosition> own = highestShown(request, key);
+        // The request's own files count from now on, also if the command is refused or the operator declines them.
+        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
+                .thenCompose(all -> ledger.planning()
                         .prepare(
                                 intent,
                                 given,
                                 () -> holders(key),
                                 () -> ledger.nodes(key),
                                 remoteLeader,
-                                position,
-                                Optional.ofNullable(request.oldKey())))
-                .thenApply(planned -> PlanMessages.report(intent, planned));
+                                ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
+                                Optional.ofNullable(request.oldKey()))
+                        .thenApply(
+                                planned -> PlanMessages.report(intent, planned).from(all.origin())));
     }
 
-    /** The request's own files count from now on, also if the command is refused or the operator declines them. */
-    private CompletableFuture<Optional<ShownPosition>> highestShown(PlanRequest request, KeyId key) {
+    private static Optional<ShownPosition> highestShown(PlanRequest request, KeyId key) {
         List<SignerFile> files = request.wanted().claim() instanceof Claim.FromFiles given ? given.files() : List.of();
-        Optional<ShownPosition> own = ShownPosition.highest(Stream.concat(
+        return ShownPosition.highest(Stream.concat(
                 Stream.ofNullable(request.found()),
                 files.stream().flatMap(file -> ShownPosition.in(file, key).stream())));
-        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
-                .thenApply(all -> ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))));
     }
 
     private static RpcAddresses addresses(PlanRequest.Nodes nodes) {

@@ -28,9 +28,7 @@ final class LedgerNotes {
         if (noted.size() == MOST) {
             noted.removeFirst();
         }
-        noted.addLast(ledger.applied().keys().stream()
-                .filter(key -> key.key().chainId().equals(chainId))
-                .toList());
+        noted.addLast(ledger.applied().keysOf(chainId));
     }
 
     /** Removes and returns the notes, the oldest first. The last one is the present state. */

@@ -28,9 +28,8 @@ public final class RemovedChains {
      * @param ledger must be complete, or a seal could be missing
      */
     public static boolean yieldsToFile(ChainDefinition removed, List<KeyId> inFile, LedgerState ledger) {
-        Map<KeyId, Boolean> sealed = ledger.keys().stream()
-                .filter(state -> state.key().chainId().equals(removed.id()))
-                .collect(Collectors.toMap(KeyState::key, KeyState::sealed));
+        Map<KeyId, Boolean> sealed =
+                ledger.keysOf(removed.id()).stream().collect(Collectors.toMap(KeyState::key, KeyState::sealed));
         return yieldsToFile(removed.key(), inFile, sealed);
     }
 

@@ -48,7 +48,7 @@ record ClusterParts(
         ScheduledExecutorService ticks,
         ScheduledExecutorService checks) {
     /** Locks and checks the data directory, opens the ports, and begins the hello. Does not wait for the other members. */
-    static ClusterParts join(Startup startup, MemberKeys keys) throws MemberFaultException {
+    static ClusterParts join(Startup startup, MemberKeys keys, AcceptedDefinitions saved) throws MemberFaultException {
         Configuration configuration = startup.configuration();
         OpenParts open = startup.open();
         MemberSettings settings = Membership.settings(configuration);
@@ -64,8 +64,8 @@ record ClusterParts(
         DefinitionSignal signal = new DefinitionSignal(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
         AppliedIndex applied = new AppliedIndex(signal);
 
-        RelayGrants saved = new RelayGrants(name -> Optional.empty(), AcceptedDefinitions.read(data));
-        PeerCallHandler peers = new PeerCallHandler(saved::isAdmitted);
+        RelayGrants grants = new RelayGrants(name -> Optional.empty(), saved);
+        PeerCallHandler peers = new PeerCallHandler(grants::isAdmitted);
         FailStop failStop = new RemovalMark(data).watch(startup.failStop());
         RatisClusterMember member =
                 open.add(RatisClusterMember.start(settings, peers, failStop, startup.clock(), applied));

@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.DeviceNotes;
@@ -35,7 +34,7 @@ record KeyParts(
     private static final Logger LOG = LoggerFactory.getLogger(KeyParts.class);
 
     /** Opens every key, and may ask for a passphrase. Nothing has been sent to another member yet. */
-    static KeyParts load(Startup startup) throws KeyFaultException {
+    static KeyParts load(Startup startup, AcceptedDefinitions saved) throws KeyFaultException {
         Configuration configuration = startup.configuration();
         SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
         secrets.requirePrivate(configuration.tls().key());
@@ -47,11 +46,8 @@ record KeyParts(
                 unlocked.sharesOrElse(passphrases));
 
         ChainLoader loader = new ChainLoader(configuration.isKeyless(), secrets, startup.random());
-        LoadedChains loaded = loader.first(
-                configuration,
-                AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()))
-                        .chains(),
-                storesWith.apply(Passphrases.storedOrTyped(secrets)));
+        LoadedChains loaded =
+                loader.first(configuration, saved.chains(), storesWith.apply(Passphrases.storedOrTyped(secrets)));
         KeyStores withoutPrompt = storesWith.apply(Passphrases.stored(secrets));
         MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics(), secrets, withoutPrompt));
         loaded.file().reused().forEach(ReusedKey::warn);

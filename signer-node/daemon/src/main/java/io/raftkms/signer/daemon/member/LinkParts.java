@@ -114,8 +114,6 @@ record LinkParts(
 
     /** While the ledger is not complete again, any chain may be one of its chains. */
     private static boolean mayBeEnrolled(ClusterMember member, String chain) {
-        return !member.caughtUp()
-                || member.ledger().keys().stream()
-                        .anyMatch(key -> !key.sealed() && key.key().chainId().equals(chain));
+        return !member.caughtUp() || member.ledger().keysOf(chain).stream().anyMatch(key -> !key.sealed());
     }
 }

@@ -109,12 +109,13 @@ final class LocalFacts {
                         parts.keys().current().chains(),
                         recovered,
                         ProcedureFacts.of(
-                                parts.cluster().member().ledger(),
-                                awaited,
-                                grown,
-                                parts.keys().current().definitions().values(),
-                                parts.chains().prepared().answered())
-.withResumed(resumed.ages(parts.cluster().member().ledger())),
+                                        parts.cluster().member().ledger(),
+                                        awaited,
+                                        grown,
+                                        parts.keys().current().definitions().values(),
+                                        parts.chains().prepared().answered())
+                                .withResumed(
+                                        resumed.ages(parts.cluster().member().ledger())),
                         parts.chains().missed()::typicalMiss),
                 parts.keys().inventory().facts(),
                 httpListen,

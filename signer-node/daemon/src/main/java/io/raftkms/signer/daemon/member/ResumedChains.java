@@ -35,6 +35,7 @@ final class ResumedChains {
         paused = still;
         resumedNanos.entrySet().removeIf(one -> still.contains(one.getKey()) || now - one.getValue() > KEPT.toNanos());
         return resumedNanos.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, one -> TimeUnit.NANOSECONDS.toMillis(now - one.getValue())));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, one -> TimeUnit.NANOSECONDS.toMillis(now - one.getValue())));
     }
 }

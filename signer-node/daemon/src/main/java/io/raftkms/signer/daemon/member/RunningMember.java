@@ -5,12 +5,14 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.leader.Rehearsal;
@@ -77,9 +79,11 @@ public final class RunningMember implements AutoCloseable {
         ClockWatch.awaitValidCertificate(startup.configuration(), startup.clock());
         HomeOwner.ifRootRuns(startup.configuration()).ifPresent(open::onClose);
 
-        KeyParts loaded = KeyParts.load(startup);
+        AcceptedDefinitions saved = AcceptedDefinitions.read(
+                new DataDirectory(startup.configuration().dataDirectory()));
+        KeyParts loaded = KeyParts.load(startup, saved);
         MemberKeys keys = loaded.keys();
-        ClusterParts cluster = ClusterParts.join(startup, keys);
+        ClusterParts cluster = ClusterParts.join(startup, keys, saved);
         cluster.peers().serve(new Welcomes(cluster.member(), startup.configuration()));
         HealthParts health = HealthParts.watch(startup, keys, cluster);
         SigningParts signing = SigningParts.start(startup, keys, cluster);

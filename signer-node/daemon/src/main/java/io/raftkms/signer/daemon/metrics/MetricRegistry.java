@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +33,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * The present values of the metrics of one process, a member or a relay, and their text in the format of Prometheus.
@@ -40,13 +40,10 @@ import java.util.regex.Pattern;
  * Thread-safe.
  */
 public final class MetricRegistry {
-    /** The client writes 1 as 1.0, which scripts that look for {@code raftkms_leader 1} would not find. */
-    private static final Pattern WHOLE_NUMBER = Pattern.compile("(?m)\\.0$");
-
     private static final double[] QUANTILES = {0.5, 0.99, 1.0};
     static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final Map<Series, Metric> metrics = new ConcurrentHashMap<>();
+    private final Map<MetricFamily, Map<Series, Metric>> families = new EnumMap<>(MetricFamily.class);
     private final Map<MetricFamily, Consumer<GaugeReadings>> changing = new ConcurrentHashMap<>();
     private final PrometheusRegistry exposed = new PrometheusRegistry();
     private final List<AtomicReference<?>> ofOneScrape = new CopyOnWriteArrayList<>();
@@ -61,6 +58,7 @@ public final class MetricRegistry {
 
     public MetricRegistry() {
         for (MetricFamily family : MetricFamily.values()) {
+            families.put(family, new ConcurrentHashMap<>());
             expose(family);
         }
     }
@@ -107,8 +105,8 @@ public final class MetricRegistry {
     }
 
     private void read(MetricFamily family, GaugeReadings readings) {
-        metrics.forEach((series, metric) -> {
-            if (series.family() == family && !isOfRemovedChain(family, series.values())) {
+        families.get(family).forEach((series, metric) -> {
+            if (!isOfRemovedChain(family, series.values())) {
                 number(metric).ifPresent(value -> readings.add(value, series.labelValues()));
             }
         });
@@ -122,9 +120,9 @@ public final class MetricRegistry {
     /** Drops the counters and summaries of these chains. Gauges are only hidden, since their owners add them once. */
     void removeChains(Set<String> chains) {
         removedChains = chains;
-        metrics.entrySet()
+        families.forEach((family, metrics) -> metrics.entrySet()
                 .removeIf(one -> !(one.getValue() instanceof Gauge)
-                        && isOfRemovedChain(one.getKey().family(), one.getKey().values()));
+                        && isOfRemovedChain(family, one.getKey().values())));
     }
 
     private boolean isOfRemovedChain(MetricFamily family, List<String> values) {
@@ -133,42 +131,38 @@ public final class MetricRegistry {
     }
 
     private void readTimes(MetricFamily family, SummaryWithCallback.Callback callback) {
-        metrics.forEach((series, metric) -> {
-            if (series.family() == family) {
-                Times times = (Times) metric;
-                Snapshot latest = times.latest.getSnapshot();
-                Quantiles.Builder quantiles = Quantiles.builder();
-                for (double quantile : QUANTILES) {
-                    quantiles.quantile(quantile, latest.getValue(quantile) / NANOS_PER_SECOND);
-                }
-                double sum = times.sumNanos.sum() / NANOS_PER_SECOND;
-                callback.call(times.latest.getCount(), sum, quantiles.build(), series.labelValues());
+        families.get(family).forEach((series, metric) -> {
+            Times times = (Times) metric;
+            Snapshot latest = times.latest.getSnapshot();
+            Quantiles.Builder quantiles = Quantiles.builder();
+            for (double quantile : QUANTILES) {
+                quantiles.quantile(quantile, latest.getValue(quantile) / NANOS_PER_SECOND);
             }
+            double sum = times.sumNanos.sum() / NANOS_PER_SECOND;
+            callback.call(times.latest.getCount(), sum, quantiles.build(), series.labelValues());
         });
     }
 
     /** The counter of a series. It is shown from the first call on, at first as 0. */
     public Counter counter(Series series) {
-        return (Counter) metrics.computeIfAbsent(series, absent -> new Counter());
+        return (Counter) families.get(series.family()).computeIfAbsent(series, absent -> new Counter());
     }
 
     /** The series of a family that have been added one by one. */
     List<Series> series(MetricFamily family) {
-        return metrics.keySet().stream()
-                .filter(series -> series.family() == family)
-                .toList();
+        return List.copyOf(families.get(family).keySet());
     }
 
     /** Adds a time to a summary. */
     void time(Series series, Duration took) {
-        Times times = (Times) metrics.computeIfAbsent(series, absent -> new Times());
+        Times times = (Times) families.get(series.family()).computeIfAbsent(series, absent -> new Times());
         times.latest.update(took.toNanos());
         times.sumNanos.add(took.toNanos());
     }
 
     /** Adds a gauge, whose value is read whenever the metrics are requested. */
     public void gauge(Series series, Gauge<? extends Number> value) {
-        metrics.putIfAbsent(series, value);
+        families.get(series.family()).putIfAbsent(series, value);
     }
 
     /**
@@ -201,7 +195,8 @@ public final class MetricRegistry {
         } finally {
             ofOneScrape.forEach(value -> value.set(null));
         }
-        return WHOLE_NUMBER.matcher(text.toString(StandardCharsets.UTF_8)).replaceAll("");
+        // The client writes 1 as 1.0, which scripts that look for "raftkms_leader 1" would not find.
+        return text.toString(StandardCharsets.UTF_8).replace(".0\n", "\n");
     }
 
     /** Empty for a gauge that has no value now, which is left out. */

@@ -72,7 +72,9 @@ final class ChainWeek {
     /** As {@link #add(List)}, but never takes a page for a restart of the chain. */
     void addDrafts(List<BlockPage> drafts) {
         Stretch last = last();
-        add(drafts.stream().filter(page -> last == null || page.to() > last.to()).toList());
+        add(drafts.stream()
+                .filter(page -> last == null || page.to() > last.to())
+                .toList());
     }
 
     /** Adds the parts of these pages that are in a gap of another record. */
@@ -137,7 +139,9 @@ final class ChainWeek {
 
     RecordState.@Nullable Newest newest(long nowMs) {
         Stretch last = last();
-        return last == null ? null : new RecordState.Newest(Math.max(0, nowMs - last.endMs()), blockMs(last), last.to());
+        return last == null
+                ? null
+                : new RecordState.Newest(Math.max(0, nowMs - last.endMs()), blockMs(last), last.to());
     }
 
     /** The losses and the gaps since this time. A run that spans several stretches is joined. */

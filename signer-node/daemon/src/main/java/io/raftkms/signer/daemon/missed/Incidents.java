@@ -219,10 +219,21 @@ final class Incidents {
     private static List<WeekReport.Loss> losses(List<Hit> hits, boolean scattered) {
         Map<String, MissRun> byChain =
                 hits.stream().collect(Collectors.toMap(Hit::chainId, Hit::run, MissRun::plus, TreeMap::new));
-        Set<String> ongoing = hits.stream().filter(hit -> !scattered && hit.ongoing()).map(Hit::chainId).collect(Collectors.toSet());
+        Set<String> ongoing = hits.stream()
+                .filter(hit -> !scattered && hit.ongoing())
+                .map(Hit::chainId)
+                .collect(Collectors.toSet());
         List<WeekReport.Loss> losses = new ArrayList<>();
-        byChain.forEach((id, run) -> losses.add(
-                new WeekReport.Loss(id, run.from(), run.to(), run.blocks(), run.proposals(), run.notSeen(), time(run.startMs()), run.endMs() - run.startMs(), ongoing.contains(id))));
+        byChain.forEach((id, run) -> losses.add(new WeekReport.Loss(
+                id,
+                run.from(),
+                run.to(),
+                run.blocks(),
+                run.proposals(),
+                run.notSeen(),
+                time(run.startMs()),
+                run.endMs() - run.startMs(),
+                ongoing.contains(id))));
         losses.sort(Comparator.comparingLong(loss -> -loss.blocks()));
         return losses;
     }

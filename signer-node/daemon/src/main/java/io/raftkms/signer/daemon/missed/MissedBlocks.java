@@ -150,7 +150,9 @@ public final class MissedBlocks {
     }
 
     private BlockStrip complete(BlockStrip strip) {
-        return recent(strip.chainId()).followedBy(shared.drafts(strip.chainId())).complete(strip);
+        return recent(strip.chainId())
+                .followedBy(shared.drafts(strip.chainId()))
+                .complete(strip);
     }
 
     /** The miss that explains a chain's latest losses. Empty unless this member leads. Cheap, and for any thread. */
@@ -253,8 +255,7 @@ public final class MissedBlocks {
         }
 
         private Stream<KeyState> keys() {
-            return member.ledger().keys().stream()
-                    .filter(key -> key.key().chainId().equals(chainId));
+            return member.ledger().keysOf(chainId).stream();
         }
 
         @Override

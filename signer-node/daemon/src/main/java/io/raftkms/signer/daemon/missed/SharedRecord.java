@@ -80,7 +80,7 @@ final class SharedRecord {
     }
 
     private boolean isEnrolled(String chainId) {
-        return member.ledger().keys().stream().anyMatch(key -> key.key().chainId().equals(chainId));
+        return !member.ledger().keysOf(chainId).isEmpty();
     }
 
     /** Returns at once. */

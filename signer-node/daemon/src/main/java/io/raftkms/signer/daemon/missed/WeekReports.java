@@ -39,6 +39,9 @@ final class WeekReports {
 
     private static final Duration BETWEEN_READS = Duration.ofSeconds(10);
 
+    /** With many chains, the reads follow each other faster, so that all are read within this time. */
+    private static final Duration ALL_READ = Duration.ofMinutes(10);
+
     private final SharedWeek shared;
     private final Predicate<String> hasRpc;
     private final Clock clock;
@@ -64,7 +67,7 @@ final class WeekReports {
         if (chainIds.isEmpty() || !reading.isDone() || nanoTime.getAsLong() - nextReadNanos < 0) {
             return;
         }
-        nextReadNanos = nanoTime.getAsLong() + BETWEEN_READS.toNanos();
+        nextReadNanos = nanoTime.getAsLong() + Math.min(BETWEEN_READS.toNanos(), ALL_READ.toNanos() / chainIds.size());
         String chainId = chainIds.stream().sorted().toList().get((int) (reads++ % chainIds.size()));
         reading = CompletableFuture.supplyAsync(() -> shared.readOwn(chainId, sinceMs(clock.millis())), threads);
     }

@@ -167,7 +167,8 @@ public final class ClusterView {
     /** Asks every other member; completes shortly after {@link #PEER_ANSWER} at the latest. */
     public CompletableFuture<ClusterReport> report() {
         long beganNanos = System.nanoTime();
-        // If this process was frozen meanwhile, the answers are old, and the time limits have expired for no fault of the others.
+        // If this process was frozen meanwhile, the answers are old, and the time limits have expired for no fault of
+        // the others.
         return askedReport()
                 .thenCompose(report -> System.nanoTime() - beganNanos > FROZEN.toNanos()
                         ? CompletableFuture.supplyAsync(this::askedReport).thenCompose(again -> again)

@@ -131,6 +131,18 @@ class JailWatchTest {
     }
 
     @Test
+    void applicationThatIsStartingIsAskedAgainSoon() {
+        hasParameters("950000000000000000");
+        hasRecord(Fields.of(6, 31));
+        for (int call = 0; call < FakeNode.CALLS_OF_A_READ; call++) {
+            node.answersOnce("/abci_query", 200, "{\"result\":{\"response\":{\"code\":26}}}");
+        }
+
+        assertThat(after(Duration.ZERO)).isEmpty();
+        assertThat(after(JailWatch.MISSING)).isPresent();
+    }
+
+    @Test
     void answerOfAStuckNodeOrACacheIsNotShown() {
         hasParameters("950000000000000000");
         hasRecord(Fields.of(6, 31));

@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.metrics;
 
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.signer.admin.api.MissCause;
+import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.link.LinkState;
@@ -92,6 +93,7 @@ final class MetricsPage {
         row(page, "`outcome`", words(RequestOutcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));
         row(page, "`cause`", words(MissCause.values(), MissCause::word));
+        row(page, "`standing`", words(Standing.values(), Standing::word));
         row(page, "`phase`", words(SigningPhase.values(), SigningPhase::text));
         row(page, "`state` of a link", words(LinkState.values(), LinkState::text));
         row(page, "`state` of a [chain](formats.md#states-of-a-chain)", words(ChainState.values(), ChainState::word));

@@ -118,7 +118,8 @@ class StoredRecordTest {
         shared.draft(page(3, "XXXX", 6));
         shared.draft(page(3, "X", 3));
 
-        assertThat(shared.collect(CHAIN, HeightRange.ALL).record().count(BlockMark.MISSED::equals)).isEqualTo(4);
+        assertThat(shared.collect(CHAIN, HeightRange.ALL).record().count(BlockMark.MISSED::equals))
+                .isEqualTo(4);
         assertThat(shared.latest(CHAIN).last().map(BlockPage::to)).contains(2L);
 
         shared.store(page(3, "XXXX.", 7));

@@ -86,9 +86,13 @@ class WeekTest {
         store("a", pages(1, 1, HOUR, during(3000, 3001, MissReason.NO_LEADER)));
         store("a", pages(2, 1, HOUR, during(600, 1, MissReason.NO_LEADER)));
 
-        assertThat(report(2).incidents()).singleElement().satisfies(one -> assertThat(one.chains())
-                .extracting(WeekReport.Loss::time, WeekReport.Loss::durationMs, WeekReport.Loss::ongoing)
-                .containsExactly(tuple("2026-01-08T11:40:00Z", 3_001_000L, true), tuple("2026-01-08T12:20:00Z", 1000L, false)));
+        assertThat(report(2).incidents())
+                .singleElement()
+                .satisfies(one -> assertThat(one.chains())
+                        .extracting(WeekReport.Loss::time, WeekReport.Loss::durationMs, WeekReport.Loss::ongoing)
+                        .containsExactly(
+                                tuple("2026-01-08T11:40:00Z", 3_001_000L, true),
+                                tuple("2026-01-08T12:20:00Z", 1000L, false)));
     }
 
     @Test

@@ -42,11 +42,17 @@ public final class DefinedChains {
      * removed chain that the file has, because only the running member can tell whether that chain is hidden.
      */
     public static Configuration addTo(Configuration file) {
-        Map<String, ChainDefinition> defined =
-                new LinkedHashMap<>(AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
+        return addPresentTo(
+                file,
+                AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
                         .chains());
-        defined.values().removeIf(ChainDefinition::removed);
-        return addTo(file, defined);
+    }
+
+    /** As {@link #addTo(Configuration)}, with definitions that have been read already. */
+    public static Configuration addPresentTo(Configuration file, Map<String, ChainDefinition> defined) {
+        Map<String, ChainDefinition> present = new LinkedHashMap<>(defined);
+        present.values().removeIf(ChainDefinition::removed);
+        return addTo(file, present);
     }
 
     /** @param defined by chain id, also removed chains */

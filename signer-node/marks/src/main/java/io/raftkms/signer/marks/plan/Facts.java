@@ -45,9 +45,8 @@ public record Facts(
 
     /** Whether a command must name this key, because the ledger has another key for its chain. */
     boolean hasOtherKeyOn(KeyId key) {
-        return ledger.keys().stream()
-                .anyMatch(other -> other.key().chainId().equals(key.chainId())
-                        && !other.key().equals(key));
+        return ledger.keysOf(key.chainId()).stream()
+                .anyMatch(other -> !other.key().equals(key));
     }
 
     public Facts with(LedgerState newer) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,6 +42,9 @@ record NodeAnswer(JsonNode result) {
     private static final int OK = 200;
     /** {@code BlockIDFlagAbsent}: the commit contains no vote of this validator. */
     private static final int ABSENT = 1;
+
+    /** The Cosmos SDK's codes for a store and for a query that the chain lacks. */
+    private static final Set<Integer> UNKNOWN_REQUEST = Set.of(4, 6);
 
     private static final int MAX_REASON_CHARS = 300;
 
@@ -218,7 +222,12 @@ record NodeAnswer(JsonNode result) {
     Optional<StateValue> stateValue(long newest) throws IOException {
         JsonNode response = result.path("response");
         String value = response.path("value").asText("");
-        if (response.path("code").asInt() != 0 || value.isEmpty()) {
+        int code = response.path("code").asInt();
+        if (code != 0 && !UNKNOWN_REQUEST.contains(code)) {
+            // As from a node that is starting.
+            throw new IOException("the application returned the code " + code);
+        }
+        if (code != 0 || value.isEmpty()) {
             return Optional.empty();
         }
         long height = height(response, "height");

@@ -108,7 +108,7 @@ public final class NodeSteps {
             return "On every cosigner of Horcrux, move the shard out of its home: " + horcruxKey.get()
                     + "\nHorcrux signs for every chain whose shard it has. Also delete the nodes of " + chain.id()
                     + " from its config.yaml.\nThen restart Horcrux, because it keeps the shard in memory. If no chain is"
-                    + " left, stop and disable it instead.";
+                    + " left, stop and disable it instead.\nIf another signer has replaced Horcrux since, stop and disable that signer.";
         }
         return "If the node uses a remote signer, stop that signer now. Disable its service, so that a reboot cannot"
                 + " bring it back. If it signs for other chains too, instead comment " + chain.id()

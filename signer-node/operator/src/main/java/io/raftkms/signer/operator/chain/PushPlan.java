@@ -94,7 +94,8 @@ final class PushPlan implements AutoCloseable {
                     });
         }
         if (key.share().filter(share -> hasNewerShare(share, address)).isPresent()) {
-            notes.add("This member keeps its share of key " + address + ", which has replaced the given share.");
+            notes.add("This member keeps its share of key " + address
+                    + ", which is in use. The given share is different, and was not stored.");
             return;
         }
         KeyHoldersReport.thresholdOf(reachable(), address)

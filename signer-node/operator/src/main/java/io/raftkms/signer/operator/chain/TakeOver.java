@@ -55,7 +55,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         String publicKey = options.publicKey() == null
                 ? defined.map(ChainDefinition::publicKey).orElse(null)
                 : options.publicKey();
-        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options, chain.hasRpc(), origin);
+        TakeOverEnrolment enrolment = new TakeOverEnrolment(run, id, publicKey, options, chain.hasRpc());
         ClusterReport status = connection.status();
         origin.flatMap(new UnlinkedNodes(resolved, status.relays())::warning)
                 .ifPresent(warning ->

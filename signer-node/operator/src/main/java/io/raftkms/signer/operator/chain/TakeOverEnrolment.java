@@ -9,7 +9,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.Arguments;
-import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -57,23 +56,15 @@ final class TakeOverEnrolment {
     private final @Nullable String publicKey;
     private final TakeOverOptions options;
     private final boolean hasRpc;
-    private final Optional<ChainOrigin> origin;
     private List<Path> files;
 
     /** @param publicKey null for the only key of a chain in the member's file */
-    TakeOverEnrolment(
-            CommandRun run,
-            String id,
-            @Nullable String publicKey,
-            TakeOverOptions options,
-            boolean hasRpc,
-            Optional<ChainOrigin> origin) {
+    TakeOverEnrolment(CommandRun run, String id, @Nullable String publicKey, TakeOverOptions options, boolean hasRpc) {
         this.run = run;
         this.id = id;
         this.publicKey = publicKey;
         this.options = options;
         this.hasRpc = hasRpc;
-        this.origin = origin;
         this.files = options.stateFiles();
         if (options.states(Statement.IGNORE_HIGHER_STATE)) {
             suspectedHalt.add(Statement.IGNORE_HIGHER_STATE);
@@ -245,9 +236,8 @@ final class TakeOverEnrolment {
     }
 
     private MarkChange change() {
-        return new MarkChange(run.connection(), options.command(), run::say)
-                .besideTmkms(run.environment().directory())
-                .leaving(origin.map(ChainOrigin::horcruxKey).map(Path::of).map(run.environment()::path))
+        return new MarkChange(run.environment(), run.connection(), options.command(), run::say)
+                .besideTmkms()
                 .orWithoutTerminal(this::withoutQuestions);
     }
 

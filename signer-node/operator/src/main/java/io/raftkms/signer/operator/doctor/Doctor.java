@@ -103,7 +103,7 @@ public record Doctor(Environment environment, PrintWriter err) {
                 AcceptedDefinitions.read(new DataDirectory(data)).chains();
         findings.addAll(SecondSignerCheck.findings(configuration, defined));
         // The tables in the file are those of the first start; members and chains may have come and gone since.
-        Configuration present = DefinedChains.addTo(configuration.withSavedMembers());
+        Configuration present = DefinedChains.addPresentTo(configuration.withSavedMembers(), defined);
         if (!configuration.isKeyless()) {
             findings.addAll(
                     NodeNameCheck.ofMember(DefinedChains.addTo(configuration, defined), InetAddress::getAllByName));

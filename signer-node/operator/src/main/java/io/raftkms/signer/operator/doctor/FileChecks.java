@@ -381,7 +381,7 @@ final class FileChecks {
         }
 
         private Finding compare(KeyId own, ClusterReport status, FirstMarks marks) {
-            Optional<KeyReport> enrolled = status.key(own);
+            Optional<KeyReport> enrolled = status.assessment().enrolled(own);
             // The file may have changed since the member read it, so the status cannot know this.
             if (enrolled.isEmpty()
                     && status.keys().stream().anyMatch(key -> key.chainId().equals(own.chainId()) && !key.sealed())) {

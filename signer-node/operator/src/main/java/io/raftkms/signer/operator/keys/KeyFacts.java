@@ -11,8 +11,10 @@ public record KeyFacts(ConsensusPublicKey key, Optional<Share> share) {
     /**
      * @param index 0 if the file has no share yet
      * @param threshold empty for a shard without the config.yaml of Horcrux
+     * @param generation of a shard that was just exported; the file itself has neither that nor the threshold
      */
-    public record Share(int index, Optional<Integer> threshold, boolean encrypted, boolean shard) {}
+    public record Share(
+            int index, Optional<Integer> threshold, boolean encrypted, boolean shard, Optional<Long> generation) {}
 
     public static KeyFacts of(ConsensusPublicKey key) {
         return new KeyFacts(key, Optional.empty());
@@ -20,7 +22,7 @@ public record KeyFacts(ConsensusPublicKey key, Optional<Share> share) {
 
     static KeyFacts of(ShareFile file) {
         Share share = new Share(
-                file.index(), Optional.of(file.threshold()), file.salt().isPresent(), false);
+                file.index(), Optional.of(file.threshold()), file.salt().isPresent(), false, Optional.empty());
         return new KeyFacts(file.publicKey(), Optional.of(share));
     }
 }

@@ -26,7 +26,8 @@ public final class ShardExport {
         } finally {
             Arrays.fill(content, (byte) 0);
         }
-        KeyFacts.Share facts = new KeyFacts.Share(share.index(), Optional.of(share.threshold()), false, true);
+        KeyFacts.Share facts = new KeyFacts.Share(
+                share.index(), Optional.of(share.threshold()), false, true, Optional.of(share.generation()));
         return new KeyFacts(share.publicKey(), Optional.of(facts));
     }
 

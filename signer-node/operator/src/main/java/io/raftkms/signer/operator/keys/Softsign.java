@@ -125,7 +125,8 @@ public record Softsign(SecureRandom random, Function<String, RuntimeException> u
             KeyShare shard = ShareFiles.shard(path);
             Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(path);
             return new KeyFacts(
-                    shard.publicKey(), Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true)));
+                    shard.publicKey(),
+                    Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true, Optional.empty())));
         }
         try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {
             return KeyFacts.of(seed.publicKey());

@@ -73,7 +73,7 @@ public final class ChainReading {
                 .chains();
         RpcSources sources = RpcSources.of(
                 chainId,
-                DefinedChains.addTo(file).chain(chainId),
+                DefinedChains.addPresentTo(file, defined).chain(chainId),
                 Optional.ofNullable(defined.get(chainId)).filter(chain -> !chain.removed()));
         return new ChainReading(sources.with(given), through(member), clock, say);
     }

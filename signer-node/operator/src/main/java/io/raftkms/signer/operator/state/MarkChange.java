@@ -28,6 +28,7 @@ import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.rpc.ChainReading;
 import io.raftkms.signer.operator.text.Text;
@@ -51,6 +52,7 @@ public final class MarkChange {
     private static final Set<MessageCode> CANNOT_PLAN =
             EnumSet.of(MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
 
+    private final Environment environment;
     private final MemberConnection connection;
     private final Remedy command;
     private final Consumer<String> say;
@@ -67,7 +69,8 @@ public final class MarkChange {
      * @param command the running command, for the advice to run it on the leader
      * @param say prints a line for the operator
      */
-    public MarkChange(MemberConnection connection, Remedy command, Consumer<String> say) {
+    public MarkChange(Environment environment, MemberConnection connection, Remedy command, Consumer<String> say) {
+        this.environment = environment;
         this.connection = connection;
         this.command = command;
         this.say = say;
@@ -99,20 +102,11 @@ public final class MarkChange {
         return from(found);
     }
 
-    /**
-     * The mark must not start below a state file that tmkms has left.
-     *
-     * @param current the current directory
-     */
-    public MarkChange besideTmkms(Path current) {
+    /** The mark must not start below a state file that tmkms has left. */
+    public MarkChange besideTmkms() {
         Path file = connection.configuration().file();
-        left = Optional.of(new TmkmsStateFiles(ConfigurationCheck.valid(file, ConfigurationFile.read(file)), current));
-        return this;
-    }
-
-    /** The old signer signs as long as it has this file. Each plan learns whether the file still exists. */
-    public MarkChange leaving(Optional<Path> key) {
-        oldKey = key;
+        left = Optional.of(new TmkmsStateFiles(
+                ConfigurationCheck.valid(file, ConfigurationFile.read(file)), environment.directory()));
         return this;
     }
 
@@ -144,7 +138,13 @@ public final class MarkChange {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
                 left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
-        return connection.call(AdminRoute.PLAN, request.finding(found, oldKey.filter(Files::exists)), PLAN);
+        PlanReport plan = connection.call(AdminRoute.PLAN, request.finding(found, oldKey.filter(Files::exists)), PLAN);
+        if (plan.horcruxKey() == null || oldKey.isPresent()) {
+            return plan;
+        }
+        // Horcrux signs as long as it has this file. From now on, each plan learns whether the file still exists.
+        oldKey = Optional.of(environment.path(Path.of(plan.horcruxKey())));
+        return oldKey.filter(Files::exists).isPresent() ? planOfMember(request) : plan;
     }
 
     /**
@@ -326,6 +326,8 @@ public final class MarkChange {
             }
             PlanReport plan = planOfMember(request);
             plan.notes().forEach(MarkChange.this::once);
+            oldKey.filter(file -> !Files.exists(file) && !Files.notExists(file))
+                    .ifPresent(file -> once("warning: this user cannot check whether Horcrux still has " + file));
             if (plan.failure() != null && !plan.waits()) {
                 throw connection.explained(plan.failure().toException(), command);
             }

@@ -86,7 +86,7 @@ public final class StateImport {
             Consumer<String> say) {
         requireNoGrowth(connection);
         MarkChange.requireChain(connection.configuration(), chainId);
-        MarkChange change = new MarkChange(connection, command, say).from(this);
+        MarkChange change = new MarkChange(environment, connection, command, say).from(this);
         EnrolmentReport imported = change.run(request);
         if (!request.dryRun() && !nodes.isEmpty()) {
             change.offerNodes(imported, nodes);

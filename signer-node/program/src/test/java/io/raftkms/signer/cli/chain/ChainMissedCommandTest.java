@@ -63,11 +63,14 @@ class ChainMissedCommandTest {
 
     @Test
     void aRecordThatLacksBlocksWhichRpcShowsIsCatchingUp() {
-        ChainStatus chain = new SampleCluster(1).recover("chain-1").report().chains().get(0);
+        ChainStatus chain =
+                new SampleCluster(1).recover("chain-1").report().chains().get(0);
 
-        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 1)).state())
+        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 1))
+                        .state())
                 .isEqualTo(RecordState.CATCHING_UP);
-        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 6)).state())
+        assertThat(RecordStates.of(chain, true, new RecordState.Newest(600_000, 1_000, 6))
+                        .state())
                 .isEqualTo(RecordState.STOPPED);
     }
 
@@ -174,7 +177,9 @@ class ChainMissedCommandTest {
                 null,
                 null,
                 "a long explanation ".repeat(9),
-                ids.stream().map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false)).toList());
+                ids.stream()
+                        .map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false))
+                        .toList());
     }
 
     private String missed(Map<String, Object> answers, String... words) throws IOException {

@@ -382,6 +382,9 @@ class ChainCommandsTest {
         String takeOver =
                 printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait";
         assertThat(scene.run(takeOver).err()).contains(MessageCode.OLD_SIGNER_HAS_KEY.code());
+        assertThat(scene.run("state init horcrux-1 --height 900 -c " + scene.file("c"))
+                        .err())
+                .contains(MessageCode.OLD_SIGNER_HAS_KEY.code());
         Files.delete(directory.resolve("cosigner_3/horcrux-1_shard.json"));
         scene.works(takeOver);
 
