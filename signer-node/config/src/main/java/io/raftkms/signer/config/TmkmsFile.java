@@ -73,7 +73,7 @@ public final class TmkmsFile {
         tables(toml.get("providers"))
                 .forEach(providers -> providers.entrySet().forEach(one -> findKeys(one.getKey(), one.getValue())));
         tables(toml.get("chain"))
-                .forEach(chain -> strings(chain.get("id")).forEach(id -> chains.putIfAbsent(id, chain)));
+                .forEach(chain -> string(chain.get("id")).forEach(id -> chains.putIfAbsent(id, chain)));
         tables(toml.get("validator")).forEach(node -> {
             if (node.get("chain_id") instanceof String id) {
                 nodesByChain.computeIfAbsent(id, none -> new ArrayList<>()).add(node);
@@ -81,7 +81,7 @@ public final class TmkmsFile {
         });
         for (KeyTable key : keys) {
             Stream.concat(
-                            strings(key.toml().get("chain_id")),
+                            string(key.toml().get("chain_id")),
                             strings(key.toml().get("chain_ids")))
                     .distinct()
                     .forEach(id -> keysByChain
@@ -193,8 +193,12 @@ public final class TmkmsFile {
         return oneOrMany(value).filter(TomlTable.class::isInstance).map(TomlTable.class::cast);
     }
 
+    private static Stream<String> string(Object value) {
+        return value instanceof String text ? Stream.of(text) : Stream.empty();
+    }
+
     private static Stream<String> strings(Object value) {
-        return oneOrMany(value).filter(String.class::isInstance).map(String.class::cast);
+        return oneOrMany(value).flatMap(TmkmsFile::string);
     }
 
     private static Stream<Object> oneOrMany(Object value) {

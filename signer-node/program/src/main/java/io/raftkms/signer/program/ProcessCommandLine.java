@@ -58,13 +58,14 @@ public final class ProcessCommandLine {
             json.join();
             return status;
         }
+        // This starts Java's logging system, which status can do without, because it resolves no name.
+        JavaNameCache.disable();
         CommandLine program = guarded(arguments);
         LogSetup.silence();
         return program;
     }
 
     private static CommandLine guarded(String... arguments) {
-        JavaNameCache.disable();
         CoreDumps.disable();
         Sudo sudo = new Sudo(Environment.ofProcess());
         CommandLine program = Program.commandLine(sudo.environment(), arguments);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param withRefusals the same links as they were reported
  * @param misdirected links of other chains on which a node has asked for this chain
  * @param observed what the leader's RPC shows
- * @param traits the chain's settings on each member that has any, by the member's name
+ * @param traits the chain's settings on each member that has any, by the member's nonce and name
  * @param definedOn what each member says about the cluster's definition of the chain, by the member's name
  * @param definition the same of the member that was asked; empty for a chain that is only in configuration files
  */
@@ -61,7 +61,7 @@ record ChainEvidence(
         Map<String, Map<String, ChainFacts.Traits>> traits = new HashMap<>();
         for (ClusterReport.Member member : report.answering()) {
             for (ChainFacts.Traits one : member.facts().chains().traits()) {
-                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>()).putIfAbsent(member.name(), one);
+                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>()).putIfAbsent(member.nonce() + member.name(), one);
             }
         }
         Map<String, Map<String, DefinedChain>> defined = DefinedChain.byChainAndMember(report.members());
@@ -146,7 +146,7 @@ record ChainEvidence(
     }
 
     Optional<ChainFacts.Traits> traitsOn(ClusterReport.Member member) {
-        return Optional.ofNullable(traits.get(member.name()));
+        return Optional.ofNullable(traits.get(member.nonce() + member.name()));
     }
 
     /** The unsealed keys that a member has. */

@@ -44,12 +44,15 @@ public final class AdviceWriter extends Writer {
 
     @Override
     public void write(char[] text, int from, int length) {
+        int rest = from;
         for (int i = from; i < from + length; i++) {
-            line.append(text[i]);
             if (text[i] == '\n') {
+                line.append(text, rest, i + 1 - rest);
+                rest = i + 1;
                 pass();
             }
         }
+        line.append(text, rest, from + length - rest);
     }
 
     private void pass() {

@@ -101,7 +101,12 @@ public final class PlanCommands implements RouteGroup {
                                 ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
                                 Optional.ofNullable(request.oldKey()))
                         .thenApply(
-                                planned -> PlanMessages.report(intent, planned).from(all.origin())));
+                                planned -> PlanMessages.report(intent, planned).from(isInUse(key) ? null : all.origin())));
+    }
+
+    /** The old signer matters only until the takeover. */
+    private boolean isInUse(KeyId key) {
+        return member.ledger().key(key).filter(state -> !state.sealed()).isPresent();
     }
 
     private static Optional<ShownPosition> highestShown(PlanRequest request, KeyId key) {

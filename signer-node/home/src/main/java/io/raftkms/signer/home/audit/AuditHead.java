@@ -1,5 +1,7 @@
 package io.raftkms.signer.home.audit;
 
+import io.raftkms.protocol.Sha256;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -9,17 +11,25 @@ import java.util.regex.Pattern;
  * @param hash its hash, 64 lower-case hex digits
  */
 public record AuditHead(long seq, String hash) {
-    static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
-
     /** Before the first line. */
     public static final AuditHead NONE = new AuditHead(0, "0".repeat(64));
 
     private static final Pattern TEXT = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");
 
     public AuditHead {
-        if (seq < 0 || !HASH.matcher(hash).matches()) {
+        if (seq < 0 || !isHash(hash)) {
             throw new IllegalArgumentException("a head consists of a non-negative number and 64 hex digits");
         }
+    }
+
+    /** Runs for each of millions of lines, so it uses no regular expression. */
+    static boolean isHash(String text) {
+        boolean valid = text.length() == 2 * Sha256.BYTES;
+        for (int at = 0; valid && at < text.length(); at++) {
+            char digit = text.charAt(at);
+            valid = HexFormat.isHexDigit(digit) && !Character.isUpperCase(digit);
+        }
+        return valid;
     }
 
     /**

@@ -106,7 +106,7 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
             if (Json.STRICT.readTree(object) instanceof ObjectNode fields
                     && fields.path("seq").canConvertToLong()
                     && fields.path("upto").canConvertToLong()
-                    && AuditHead.HASH.matcher(fields.path("prev").asText()).matches()) {
+                    && AuditHead.isHash(fields.path("prev").asText())) {
                 return new AuditLine(
                         new AuditHead(fields.path("seq").longValue(), hash),
                         fields.path("prev").asText(),

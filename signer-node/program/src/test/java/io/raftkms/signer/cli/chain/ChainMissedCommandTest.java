@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.RecordState;
@@ -124,7 +125,7 @@ class ChainMissedCommandTest {
         List<WeekReport.Incident> incidents =
                 List.of(incident(ids), incident(ids.subList(0, 1)), incident(List.of("y".repeat(18))));
 
-        String text = missed(Map.of("/api/missed", new WeekReport(TIME, 1, chains, incidents, List.of())));
+        String text = missed(answers(new WeekReport(TIME, 1, chains, incidents, List.of())));
 
         assertThat(text)
                 .startsWith("dead-1: the record stopped 10 min ago")
@@ -140,7 +141,7 @@ class ChainMissedCommandTest {
         WeekReport week = new WeekReport(TIME, 1, List.of(chain("chain-1", state, null)), List.of(), List.of());
 
         assertThat(state.state()).isEqualTo(RecordState.UNWATCHED);
-        assertThat(missed(Map.of("/api/missed", week)))
+        assertThat(missed(answers(week)))
                 .contains("unknown on chain-1")
                 .doesNotContain("0");
     }
@@ -180,6 +181,10 @@ class ChainMissedCommandTest {
                 ids.stream()
                         .map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false))
                         .toList());
+    }
+
+    private static Map<String, Object> answers(WeekReport week) {
+        return Map.of("/api/missed", week, "/v1/state", new LedgerReport("a", 1, "", List.of()));
     }
 
     private String missed(Map<String, Object> answers, String... words) throws IOException {
