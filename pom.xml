@@ -5,7 +5,7 @@
 
   <groupId>io.raftkms</groupId>
   <artifactId>raftkms-parent</artifactId>
-  <version>0.3.1-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>raftkms</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkms</groupId>
     <artifactId>raftkms-parent</artifactId>
-    <version>0.3.1-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raftkms-consensus</artifactId>

@@ -43,7 +43,7 @@ jobs:
           - chaos-tests/suites/histories --count 4 --parallel 2
           - chaos-tests/suites/histories --known
           - chaos-tests/suites/members
-          - .ci/release --portable 0.3.1 && chaos-tests/suites/upgrade --package target/release/0.3.1 6b1661ffa
+          - .ci/release --portable 0.4.0 && chaos-tests/suites/upgrade --package target/release/0.4.0 6b1661ffa
           # Nodes and chains
           - RAFTKMS_THRESHOLD=2 chaos-tests/suites/interop
           - chaos-tests/suites/conformance
@@ -63,9 +63,9 @@ jobs:
           - chaos-tests/benchmarks/bls
           # The manual, packages and deployment.
           - .ci/guides
-          - .ci/release --portable 0.3.1 && RAFTKMS_DEB=$PWD/target/release/0.3.1/raftkms_0.3.1_all.deb chaos-tests/suites/hosts
-          - .ci/release --portable 0.3.1 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.3.1
-          - .ci/release 0.3.1 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.3.1
+          - .ci/release --portable 0.4.0 && RAFTKMS_DEB=$PWD/target/release/0.4.0/raftkms_0.4.0_all.deb chaos-tests/suites/hosts
+          - .ci/release --portable 0.4.0 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.4.0
+          - .ci/release 0.4.0 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.4.0
           - chaos-tests/suites/kubernetes
     env:
       COMMAND: ${{ matrix.command }}

@@ -16,14 +16,14 @@ fetch_runtime() {
 # Our image under several tags, and its Debian layer alone: as the pause image, and as a release that cannot start.
 make_images() (
   cd "$place" && mkdir images || exit
-  [ -n "${RAFTKMS_IMAGE:-}" ] || SOURCE_DATE_EPOCH=$(date +%s) "$root/deploy/build/image/archive" "$portable" 0.3.1 image.tar || exit
+  [ -n "${RAFTKMS_IMAGE:-}" ] || SOURCE_DATE_EPOCH=$(date +%s) "$root/deploy/build/image/archive" "$portable" 0.4.0 image.tar || exit
   echo '[]' >old.json
   if [ -n "${RAFTKMS_OLD_IMAGE:-}" ]; then
     tar -C images -xf "$RAFTKMS_OLD_IMAGE" && jq '.[0].RepoTags = ["raftkms:old"]' images/manifest.json >old.json || exit
   fi
   tar -C images -xf "${RAFTKMS_IMAGE:-image.tar}" && cd images &&
     jq '.rootfs.diff_ids |= .[:1] | .config = {Entrypoint: ["/bin/sleep", "infinity"]}' "$(jq -r '.[0].Config' manifest.json)" >pause.json &&
-    jq '.[0] | [.RepoTags = [("", "registry.example.com/") + "raftkms:" + ("0.3.1", "second", "third")],
+    jq '.[0] | [.RepoTags = [("", "registry.example.com/") + "raftkms:" + ("0.4.0", "second", "third")],
       {Config: "pause.json", RepoTags: ["pause:0", "raftkms:broken"], Layers: .Layers[:1]}]' manifest.json >tagged.json &&
     jq -s add tagged.json ../old.json >manifest.json && tar -cf ../images.tar blobs pause.json manifest.json
 )

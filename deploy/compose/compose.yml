@@ -6,7 +6,7 @@
 name: raftkms-trial
 
 x-raftkms: &raftkms
-  image: ${RAFTKMS_IMAGE:-raftkms:0.3.1-SNAPSHOT}
+  image: ${RAFTKMS_IMAGE:-raftkms:0.4.0-SNAPSHOT}
   environment: &chain
     CHAIN_ID: trial-1
 

@@ -12,7 +12,7 @@ resources:
 images:
   - name: raftkms
     newName: raftkms
-    newTag: 0.3.1
+    newTag: 0.4.0
 # The ConfigMap's name ends with a hash, so a changed script reaches only new pods. Old pods need the old script until
 # `update` has run.
 configMapGenerator:

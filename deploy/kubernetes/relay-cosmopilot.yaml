@@ -16,7 +16,7 @@ spec:
       # A node exits if no signer connects within 3 s, so it waits for the relay. After 30 s it starts anyway, because
       # the relay is not ready while a chain is paused or has not been taken over.
       - name: await-raftkms-relay
-        image: raftkms:0.3.1
+        image: raftkms:0.4.0
         runBeforeNode: true
         command: [sh, -c, /opt/raftkms/bin/probe --wait 30 /readyz || true]
         resources:
@@ -33,7 +33,7 @@ spec:
           seccompProfile:
             type: RuntimeDefault
       - name: raftkms-relay
-        image: raftkms:0.3.1
+        image: raftkms:0.4.0
         # A cosmopilot sidecar cannot mount its own Secret or volume, so the home comes from the environment. The home
         # is unpacked in memory, to keep the relay's key out of snapshots of the data volume.
         env:

@@ -20,7 +20,7 @@ spec:
       # The relay cannot be an init container. cosmos-operator does not support restartPolicy, so the node would wait
       # for the relay to exit.
       - name: raftkms-relay
-        image: raftkms:0.3.1
+        image: raftkms:0.4.0
         # A relay has no state to protect, so it starts from the Secret's files each time.
         command:
           - sh

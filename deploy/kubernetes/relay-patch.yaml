@@ -11,7 +11,7 @@ spec:
         # This sidecar starts before the node and stops after it. The relay has no readiness probe, because a failed
         # probe would take the node out of service.
         - name: raftkms-relay
-          image: raftkms:0.3.1
+          image: raftkms:0.4.0
           restartPolicy: Always
           # A relay has no state to protect, so it starts from the Secret's files each time.
           command:

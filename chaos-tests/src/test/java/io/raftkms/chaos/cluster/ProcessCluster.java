@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,6 +42,9 @@ public final class ProcessCluster implements Cluster {
     private static final Duration STOP = Duration.ofSeconds(40);
     private static final Duration THREADS = Duration.ofSeconds(30);
     private static final int TLS_EXIT = 13;
+    private static final int FAIL_STOP_EXIT = 30;
+    private static final Pattern START_ON_BAD_DISK =
+            Pattern.compile("(?s)RK-3004.*(No space left on device|Input/output error)");
     private static final int LAST_LINES = 10;
 
     private final String chainId;
@@ -454,12 +458,12 @@ public final class ProcessCluster implements Cluster {
     }
 
     /**
-     * Starts a member again that has exited because its certificate seemed to be out of date under a wrong clock. Call this
-     * only after all faults are healed.
+     * Starts a member again, as its service manager would, if a fault has ended it: its certificate seemed to be out of date
+     * under a wrong clock, or its disk failed while it was starting. Call this only after all faults are healed.
      */
-    public void restartIfExpired(Member member) {
+    public void restartAfterFault(Member member) {
         ChildProcess process = member.process();
-        if (process != null && process.exitCode().orElse(0) == TLS_EXIT) {
+        if (process != null && wasEndedByFault(process)) {
             try {
                 start(member.name());
             } catch (IOException failed) {
@@ -468,15 +472,24 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
+    private static boolean wasEndedByFault(ChildProcess process) {
+        int code = process.exitCode().orElse(0);
+        return code == TLS_EXIT
+                || (code == FAIL_STOP_EXIT
+                        && START_ON_BAD_DISK
+                                .matcher(process.logTail(LAST_LINES))
+                                .find());
+    }
+
     /**
-     * Like {@link #restartIfExpired}.
+     * Like {@link #restartAfterFault}.
      *
      * @throws ConditionTimeoutException if the member has exited for another reason, because waiting for it is useless
      */
     public void requireRunning(Member member) {
-        restartIfExpired(member);
+        restartAfterFault(member);
         ChildProcess process = member.process();
-        if (process != null && process.exitCode().orElse(TLS_EXIT) != TLS_EXIT) {
+        if (process != null && process.exitCode().isPresent() && !wasEndedByFault(process)) {
             throw new ConditionTimeoutException(member.name() + " has exited with code "
                     + process.exitCode().orElseThrow() + ":\n" + process.logTail(LAST_LINES));
         }

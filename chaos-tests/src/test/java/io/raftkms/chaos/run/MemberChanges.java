@@ -266,7 +266,7 @@ final class MemberChanges implements AutoCloseable {
             for (Member member : cluster.members()) {
                 if (member.name().equals(leavingName)) {
                     // It exits as soon as it is removed, which is before the command returns.
-                    cluster.restartIfExpired(member);
+                    cluster.restartAfterFault(member);
                 } else {
                     cluster.requireRunning(member);
                 }

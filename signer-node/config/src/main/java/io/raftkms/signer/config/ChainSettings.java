@@ -104,7 +104,7 @@ public record ChainSettings(
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",
             ValueTypes.path(),
-            "only the host's CAs",
+            "only Java's trust store",
             "PEM file of additional CA certificates to trust for the `https` addresses in `rpc`. If the file is"
                     + " unusable, the member logs a warning and keeps signing.");
 

@@ -407,7 +407,7 @@ public sealed interface KeySettings {
         static final Key<Path> CA = Key.unset(
                 "ca",
                 ValueTypes.path(),
-                "the host's CAs",
+                "Java's trust store",
                 "PEM certificate of the CA that issued the server's certificate.");
         static final Key<Path> CLIENT_CERT = Key.unset(
                 "client_cert", ValueTypes.path(), "none", "PEM client certificate, if the server requires one.");

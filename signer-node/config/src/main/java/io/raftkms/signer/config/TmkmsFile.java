@@ -80,9 +80,7 @@ public final class TmkmsFile {
             }
         });
         for (KeyTable key : keys) {
-            Stream.concat(
-                            string(key.toml().get("chain_id")),
-                            strings(key.toml().get("chain_ids")))
+            Stream.concat(string(key.toml().get("chain_id")), strings(key.toml().get("chain_ids")))
                     .distinct()
                     .forEach(id -> keysByChain
                             .computeIfAbsent(id, none -> new ArrayList<>())

@@ -61,7 +61,8 @@ record ChainEvidence(
         Map<String, Map<String, ChainFacts.Traits>> traits = new HashMap<>();
         for (ClusterReport.Member member : report.answering()) {
             for (ChainFacts.Traits one : member.facts().chains().traits()) {
-                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>()).putIfAbsent(member.nonce() + member.name(), one);
+                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>())
+                        .putIfAbsent(member.nonce() + member.name(), one);
             }
         }
         Map<String, Map<String, DefinedChain>> defined = DefinedChain.byChainAndMember(report.members());

@@ -84,7 +84,7 @@ final class ChainOptions implements GivenSettings {
     @Option(
             names = "--no-rpc-ca",
             description = "Remove the CAs that you set with --rpc-ca. Each member then trusts"
-                    + " only its host's CAs for RPC.")
+                    + " only Java's trust store for RPC.")
     private boolean noRpcCa;
 
     @Option(names = "--no-max-height", description = "Remove the height limit.")

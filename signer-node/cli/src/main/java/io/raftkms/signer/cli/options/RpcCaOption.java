@@ -13,7 +13,7 @@ public final class RpcCaOption {
             names = "--rpc-ca",
             paramLabel = "FILE",
             description = "For https RPC addresses, trust the CA certificates in this PEM file in addition to"
-                    + " the host's CAs.")
+                    + " Java's trust store.")
     private Path file;
 
     private ExtraAuthorities authorities = ExtraAuthorities.NONE;

@@ -100,8 +100,8 @@ public final class PlanCommands implements RouteGroup {
                                 remoteLeader,
                                 ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
                                 Optional.ofNullable(request.oldKey()))
-                        .thenApply(
-                                planned -> PlanMessages.report(intent, planned).from(isInUse(key) ? null : all.origin())));
+                        .thenApply(planned ->
+                                PlanMessages.report(intent, planned).from(isInUse(key) ? null : all.origin())));
     }
 
     /** The old signer matters only until the takeover. */

@@ -141,9 +141,7 @@ class ChainMissedCommandTest {
         WeekReport week = new WeekReport(TIME, 1, List.of(chain("chain-1", state, null)), List.of(), List.of());
 
         assertThat(state.state()).isEqualTo(RecordState.UNWATCHED);
-        assertThat(missed(answers(week)))
-                .contains("unknown on chain-1")
-                .doesNotContain("0");
+        assertThat(missed(answers(week))).contains("unknown on chain-1").doesNotContain("0");
     }
 
     @Test
