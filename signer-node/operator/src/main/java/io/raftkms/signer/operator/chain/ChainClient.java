@@ -31,8 +31,8 @@ import java.util.function.UnaryOperator;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
-    /** Half of the longest request that a member takes; enough for about 150 changes. */
-    private static final int CALL_BYTES = 128 * 1024;
+    /** Enough for about 40 changes, which a busy cluster still confirms within the time limit of one call. */
+    private static final int CALL_BYTES = 32 * 1024;
 
     private final MemberConnection connection;
     private final boolean dryRun;

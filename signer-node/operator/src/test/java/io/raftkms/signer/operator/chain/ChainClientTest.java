@@ -25,7 +25,7 @@ class ChainClientTest {
     }
 
     @Test
-    void aThousandChangesGoInAFewCallsThatAMemberTakes() {
+    void aThousandChangesGoInCallsThatABusyMemberConfirmsInTime() {
         List<Change> changes = IntStream.rangeClosed(1, 1000)
                 .mapToObj(port -> new Change(chain("c-" + port, port), chain("c-" + port, 2000 + port)))
                 .toList();
@@ -34,7 +34,7 @@ class ChainClientTest {
 
         assertThat(calls.stream().flatMap(List::stream)).isEqualTo(changes);
         assertThat(calls)
-                .hasSizeBetween(2, 10)
+                .hasSizeBetween(20, 40)
                 .allMatch(call -> AdminJson.bytes(new DefineChainsRequest(call)).length < 256 * 1024);
     }
 
