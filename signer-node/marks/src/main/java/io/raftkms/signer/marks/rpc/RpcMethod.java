@@ -1,6 +1,9 @@
 package io.raftkms.signer.marks.rpc;
 
+import org.jspecify.annotations.NullMarked;
+
 /** The methods of a node's RPC that raftkms reads. The names are in messages between members and relays: never change one. */
+@NullMarked
 public enum RpcMethod {
     STATUS,
     COMMIT,
