@@ -296,7 +296,8 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     /** No other thread touches the files. Only an error of the virtual machine itself ends this one, and the process. */
     private void run() {
-        while (!ending || !queue.isEmpty()) {
+        // The first step opens the log and checks it for a loss, even if the member is already stopping.
+        do {
             try {
                 step();
             } catch (IOException e) {
@@ -310,10 +311,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
                 Thread.currentThread().interrupt();
                 break;
             }
-            if (ending && writer == null) {
-                break;
-            }
-        }
+        } while (!ending || (writer != null && !queue.isEmpty()));
         finish();
     }
 
