@@ -33,6 +33,7 @@ import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.InlineWatch;
+import io.raftkms.signer.daemon.chain.JailWatch;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.LoopbackRpc;
@@ -59,7 +60,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * A leader with one chain of 5 s blocks, in simulated time, as Prometheus scrapes it. The ledger, the commit watch, the judge
+ * A leader with one chain of 5 s blocks, in simulated time, as Prometheus scrapes it. The ledger, the watches, the judge
  * and the metrics are the real ones. The node's requests, the link's report and the causes of misses are scripted.
  */
 final class ScrapedCluster implements AutoCloseable {
@@ -104,6 +105,7 @@ final class ScrapedCluster implements AutoCloseable {
 
     private final SignerMetrics metrics = new SignerMetrics();
     private final CommitWatch watch;
+    private final JailWatch jail;
     private final Map<String, List<String>> series = new TreeMap<>();
     private final Map<String, Miss> missed = new HashMap<>();
     private Duration now = Duration.ZERO;
@@ -130,6 +132,7 @@ final class ScrapedCluster implements AutoCloseable {
                 id -> hasRelay ? Optional.of(relayed) : Optional.empty(),
                 (relay, id, question, limit) -> LoopbackRpc.read(id, relay.port(), question));
         watch = InlineWatch.of(member, readers, metrics, () -> now.toNanos(), clock);
+        jail = new JailWatch(readers, () -> now.toNanos(), clock, Runnable::run);
         MemberGauges gauges = new MemberGauges(metrics);
         gauges.ofMember(member);
         gauges.ofStatus(() -> scraped);
@@ -147,6 +150,7 @@ final class ScrapedCluster implements AutoCloseable {
                 block();
             }
             watch.check();
+            jail.check(watch.observations(), false);
             scrape();
         }
     }
@@ -159,6 +163,11 @@ final class ScrapedCluster implements AutoCloseable {
     /** The time of the last scrape, counted from the first one. */
     Duration lastScrape() {
         return SCRAPE.multipliedBy(scrapes - 1L);
+    }
+
+    /** The current samples of the metrics whose names begin like this. */
+    List<String> samples(String prefix) {
+        return metrics.text().lines().filter(line -> line.startsWith(prefix)).toList();
     }
 
     List<String> warnings() {
@@ -265,7 +274,7 @@ final class ScrapedCluster implements AutoCloseable {
     private ClusterReport report() {
         ChainFacts chains = new ChainFacts(
                 true,
-                watch.observations(),
+                watch.observations().stream().map(jail::complete).toList(),
                 List.of(),
                 List.of(),
                 defined
