@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * independent RPC node.
  */
 @NullMarked
+@Tag("slow")
 class HaltedChainCasesTest {
     private static final Node HEALTHY = new Node(State.UP, Memory.INTACT);
 

@@ -21,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class DeviceConsensusKeyTest {
     private static final ByteString BYTES = ByteString.copyFromUtf8("sign bytes");
     private static final Duration LONG = Duration.ofSeconds(30);

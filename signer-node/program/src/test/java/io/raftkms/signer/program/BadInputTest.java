@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * running member.
  */
 @ExtendWith(RestoredProcess.class)
+@Tag("slow")
 class BadInputTest {
     private static final Instant NOW = CommandRun.NOW;
     private static final int MEBIBYTE = 1 << 20;

@@ -64,6 +64,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A chain in a real directory: what it contains, and which changes to it are found. */
+@Tag("slow")
 class AuditChainTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private static final AuditOwner OWNER = new AuditOwner("cluster-1", "a#0a0a0a0a0a0a0a0a", "test");

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators and logrotate do to the files of an audit log, and how the member notices it. */
 @NullMarked
+@Tag("slow")
 class AuditLossTest {
     private static final AuditOwner OWNER = new AuditOwner("cluster-1", "a#0a0a0a0a0a0a0a0a", "test");
 

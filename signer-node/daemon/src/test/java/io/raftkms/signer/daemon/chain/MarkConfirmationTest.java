@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.Timeout;
  * chain decides height 501.
  */
 @Timeout(60)
+@Tag("slow")
 class MarkConfirmationTest {
     private static final String CHAIN = "chain-1";
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");

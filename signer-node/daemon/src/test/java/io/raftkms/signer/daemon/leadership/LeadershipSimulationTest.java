@@ -48,6 +48,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three members with real keys, watches and policy on a fake clock. A node asks the leader for one signature after another.
  * Raft is not simulated: a handover succeeds at once, unless the successor refuses it or is lost.
  */
+@Tag("slow")
 class LeadershipSimulationTest {
     private static final long STEP_MILLIS = 100;
     private static final ByteString REQUEST = ByteString.copyFromUtf8("a large request");

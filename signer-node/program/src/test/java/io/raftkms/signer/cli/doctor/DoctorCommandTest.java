@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DoctorCommandTest {
     @TempDir
     private Path directory;
@@ -198,7 +199,6 @@ class DoctorCommandTest {
 
     /** Its system accepts connections, so this looked like a wrong certificate. */
     @Test
-    @Tag("slow")
     void frozenMemberIsToldFromAWrongCertificate() throws IOException {
         try (ServerSocketChannel raft = listening();
                 ServerSocketChannel peer = listening()) {

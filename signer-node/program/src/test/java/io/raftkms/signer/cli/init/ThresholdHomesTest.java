@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Homes with shares: how they are made, and what {@code config check} and {@code doctor} say about them. */
+@Tag("slow")
 class ThresholdHomesTest {
     private static final String INIT = "cluster init --chain-id chain-1 --validator tcp://127.0.0.1:11950 --out @/c"
             + " --member a=127.0.0.1:11900 --member b=127.0.0.1:11910 --member c=127.0.0.1:11920";

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that change a running cluster. Member a answers, as leader of a, b and c. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ChangeCommandsTest {
     private static final GroupReport CHANGED =
             new GroupReport(9, List.of("a", "b", "c"), List.of(), 5, false, List.of());
@@ -176,7 +177,6 @@ class ChangeCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void anImportThatAsksDescribesTheFileOnce() throws Exception {
         Path script = Path.of("/usr/bin/script");
         Assumptions.assumeTrue(Files.isExecutable(script), "no program that gives a terminal");

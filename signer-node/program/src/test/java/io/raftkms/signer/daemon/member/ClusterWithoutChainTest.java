@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import picocli.CommandLine;
 
 /** A cluster begins without a chain, in the place of the packaged member, and gets its first chain by one command. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ClusterWithoutChainTest {
     @TempDir
     private Path directory;

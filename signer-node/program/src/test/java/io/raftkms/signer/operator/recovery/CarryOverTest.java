@@ -31,10 +31,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cluster recover --survivor}, for a chain in raftkms.toml. */
+@Tag("slow")
 class CarryOverTest {
     private static final String MEMBERS =
             " --member a=127.0.0.1:21000 --member b=127.0.0.1:21010 --member c=127.0.0.1:21020";
