@@ -36,13 +36,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
+    <!-- Decision 0126 lists the guards that 3.3.1 would need. -->
     <ratis.version>3.3.0</ratis.version>
     <!-- The newest 4.2 whose native epoll jars are on Maven Central. -->
     <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jblst.version>0.3.17</jblst.version>
+    <jblst.version>0.3.18</jblst.version>
     <protobuf.version>4.37.1</protobuf.version>
     <jackson.version>2.23.1</jackson.version>
     <tomlj.version>2.2.0</tomlj.version>
@@ -55,12 +56,13 @@
     <jna.version>5.19.1</jna.version>
     <awssdk.version>2.59.7</awssdk.version>
     <google-auth.version>1.61.0</google-auth.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.4</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>5.14.4</junit.version>
+    <!-- Newer versions print a text of their own into every build log. -->
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -68,13 +70,12 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jacoco.version>0.8.16</jacoco.version>
 
-    <!-- The newest Error Prone that runs on 17; the jdk25 profile takes a newer one. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Launchers and tests pass these to every JVM of ours; the jdk24 profile adds what newer JDKs ask for. -->
-    <raftkms.jvm.args>-Dio.netty.allocator.type=pooled</raftkms.jvm.args>
+    <!-- Launchers and tests pass these to every JVM of ours. -->
+    <raftkms.jvm.args>-Dio.netty.allocator.type=pooled --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</raftkms.jvm.args>
     <!-- Tests of a few seconds: the second compiler would take longer than it saves. consensus/model takes it. -->
     <raftkms.test.compiler>-XX:TieredStopAtLevel=1</raftkms.test.compiler>
     <!-- Set by modules whose tests need more than the default. -->
@@ -529,12 +530,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -564,12 +565,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -589,12 +590,12 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Generates the protobuf messages; the maintained successor of the xolstice plugin. 3.x is the last line for Maven 3.8. -->
+          <!-- Generates the protobuf messages; the maintained successor of the xolstice plugin. -->
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <failOnMissingSources>false</failOnMissingSources>
           </configuration>
         </plugin>
@@ -614,10 +615,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -856,24 +857,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>jdk24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <raftkms.jvm.args>-Dio.netty.allocator.type=pooled --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</raftkms.jvm.args>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.version>2.52.0</errorprone.version>
-      </properties>
     </profile>
   </profiles>
 </project>

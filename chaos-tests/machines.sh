@@ -6,7 +6,7 @@
 # What an operator's fresh host has. Java and compilers are not among it.
 bare_packages=(systemd systemd-sysv dbus sudo openssh-server openssh-client openssl ca-certificates curl ufw iproute2)
 # What apt can install on a host. These packages and their dependencies are in a repository on its disk.
-later_packages=(softhsm2 opensc default-jre-headless needrestart)
+later_packages=(softhsm2 opensc openjdk-25-jre-headless needrestart)
 bare=$cache/bare-debian-$(sha256sum <<<"${bare_packages[*]} + ${later_packages[*]}" | cut -c 1-12)
 
 # Runs that start at the same time share one bare Debian.
@@ -19,7 +19,7 @@ bootstrap_debian() {
   local new=$bare.new
   rm -rf --one-file-system "$new"
   mkdir -p "$new"
-  debootstrap --variant=minbase --include="$(IFS=,; echo "${bare_packages[*]}")" bookworm "$new" \
+  debootstrap --variant=minbase --include="$(IFS=,; echo "${bare_packages[*]}")" trixie "$new" \
     ${RAFTKMS_DEBIAN_MIRROR:+"$RAFTKMS_DEBIAN_MIRROR"} >"$bare.log" 2>&1 || fail "debootstrap failed: $bare.log"
   chroot "$new" sh -ec "
     apt-get clean

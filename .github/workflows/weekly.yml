@@ -1,6 +1,6 @@
 # The tests that neither .ci/run nor the release gate .ci/slow runs. Each job that fails files a bug report. Benchmarks of speed and of
 # missed blocks need a calm machine, so they are not here. To repeat an entry, run `export CI=true` as root in a full clone, and paste
-# the entry. It needs JDK 17 and Maven; the steps below install the further tools that some entries need.
+# the entry. It needs JDK 25 and Maven; the steps below install the further tools that some entries need.
 name: Weekly
 
 on:
@@ -64,7 +64,7 @@ jobs:
           # The manual, packages and deployment.
           - .ci/guides
           - .ci/release --portable 0.4.0 && RAFTKMS_DEB=$PWD/target/release/0.4.0/raftkms_0.4.0_all.deb chaos-tests/suites/hosts
-          - .ci/release --portable 0.4.0 && RAFTKMS_RELEASE_ONLY="signature reproducible runtimes aarch64" chaos-tests/suites/release target/release/0.4.0
+          - .ci/release --portable 0.4.0 && RAFTKMS_RELEASE_ONLY="signature reproducible tarball aarch64" chaos-tests/suites/release target/release/0.4.0
           - .ci/release 0.4.0 && RAFTKMS_RELEASE_ONLY="notes image" chaos-tests/suites/release target/release/0.4.0
           - chaos-tests/suites/kubernetes
     env:
@@ -75,11 +75,6 @@ jobs:
           persist-credentials: false
           # Some suites build earlier releases.
           fetch-depth: 0
-      # Sets JAVA_HOME_25_X64, for the trials on JDK 25. The next step makes JDK 17 the default.
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
       - uses: ./.github/actions/java
       # Ubuntu needs Debian's keys to build the image and the test hosts.
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring mmdebstrap ansible-core iproute2 jq
@@ -97,7 +92,7 @@ jobs:
         timeout-minutes: 280
         run: |
           sudo -H env CI=true RAFTKMS_NO_SKIP=yes PATH="$JAVA_HOME/bin:$PATH" JAVA_HOME="$JAVA_HOME" \
-            JAVA_HOME_25="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
+            RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
             RAFTKMS_OPERATOR_CRDS="$RUNNER_TEMP/schemas" bash -c "$COMMAND"
       - uses: ./.github/actions/diagnostics
         if: failure()

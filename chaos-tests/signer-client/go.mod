@@ -1,6 +1,6 @@
 module signer-client
 
-go 1.23.12
+go 1.27.0
 
 require github.com/cometbft/cometbft v0.38.26
 

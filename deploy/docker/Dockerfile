@@ -1,14 +1,14 @@
 # A member or relay of raftkms. See docs/containers.md. The context is the unpacked portable release:
 #   mvn -Pdist package        or, in that release, docker build -t raftkms:VERSION -f deploy/docker/Dockerfile .
 # deploy/build/image/archive builds the same image without Docker, and reads its settings from this file.
-# Another base image needs glibc, sh, groupadd and perl. Without apt, it also needs Java 17 or newer and CA certificates.
-ARG BASE=debian:bookworm-slim
+# Another base image needs glibc, sh, groupadd and perl. Without apt, it also needs Java 25 or newer and CA certificates.
+ARG BASE=debian:trixie-slim
 FROM ${BASE} AS java
 
 # Java's package expects the directory of manual pages, which Debian's slim image lacks.
 RUN { command -v java && [ -s /etc/ssl/certs/ca-certificates.crt ]; } || ! command -v apt-get \
   || { mkdir -p /usr/share/man/man1 && apt-get update -q \
-  && apt-get install -y -q --no-install-recommends ca-certificates default-jre-headless && apt-get clean && rm -rf /var/lib/apt/lists/*; }
+  && apt-get install -y -q --no-install-recommends ca-certificates openjdk-25-jre-headless && apt-get clean && rm -rf /var/lib/apt/lists/*; }
 
 # Use an uncommon user id, because this id also owns the volume's files on the host.
 RUN groupadd --gid 26670 raftkms \

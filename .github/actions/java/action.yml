@@ -1,12 +1,12 @@
 name: Java
-description: Installs JDK 17, and caches Maven's downloads and the validator nodes.
+description: Installs JDK 25, and caches Maven's downloads and the validator nodes.
 runs:
   using: composite
   steps:
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: "17"
+        java-version: "25"
         cache: maven
     - uses: actions/cache@v5
       with:

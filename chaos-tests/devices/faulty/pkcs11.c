@@ -13,7 +13,9 @@
 #include <unistd.h>
 
 typedef unsigned long word;
-typedef word (*function)();
+typedef void (*function)();
+// Gives a function of the real module the type of the function that wraps it.
+#define REAL(place, wrapper) ((typeof(&wrapper))real->functions[place])
 
 // A function list is its version, in a word, and then the functions. These are their places.
 enum { GET_SLOT_LIST = 4, CLOSE_ALL_SESSIONS = 14, GET_SESSION_INFO = 15, SIGN_INIT = 42, SIGN = 43, FUNCTIONS = 68 };
@@ -36,7 +38,7 @@ static int fault(const char *name) {
 }
 
 static word get_slot_list(unsigned char present, word *slots, word *count) {
-  if (!fault("dead")) return real->functions[GET_SLOT_LIST](present, slots, count);
+  if (!fault("dead")) return REAL(GET_SLOT_LIST, get_slot_list)(present, slots, count);
   *count = 0;
   return 0;
 }
@@ -47,18 +49,18 @@ static word sign_init(word session, void *mechanism, word key) {
   if (fault("dead")) return DEVICE_REMOVED;
   if (!fault("forgets")) {
     forgot = 0;
-  } else if (!forgot && real->functions[GET_SESSION_INFO](session, info) == 0) {
+  } else if (!forgot && ((word (*)(word, word *))real->functions[GET_SESSION_INFO])(session, info) == 0) {
     forgot = 1;
-    real->functions[CLOSE_ALL_SESSIONS](info[0]);
+    ((word (*)(word))real->functions[CLOSE_ALL_SESSIONS])(info[0]);
   }
-  return real->functions[SIGN_INIT](session, mechanism, key);
+  return REAL(SIGN_INIT, sign_init)(session, mechanism, key);
 }
 
 static word sign(word session, unsigned char *text, word length, unsigned char *signature, word *room) {
   while (fault("hang")) usleep(100000);
   if (fault("late")) usleep(1200000);
   if (length > 4096 && fault("short")) return DATA_LEN_RANGE;
-  word code = real->functions[SIGN](session, text, length, signature, room);
+  word code = REAL(SIGN, sign)(session, text, length, signature, room);
   if (code == 0 && fault("wrong")) signature[0] ^= 1;
   return code;
 }
@@ -69,7 +71,7 @@ word C_GetFunctionList(struct list **found) {
     fprintf(stderr, "%s\n", dlerror());
     return DEVICE_REMOVED;
   }
-  word code = ((function)dlsym(module, "C_GetFunctionList"))(&real);
+  word code = ((word (*)(struct list **))dlsym(module, "C_GetFunctionList"))(&real);
   if (code) return code;
   faulty = *real;
   faulty.functions[GET_SLOT_LIST] = (function)get_slot_list;

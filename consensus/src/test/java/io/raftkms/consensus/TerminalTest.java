@@ -9,9 +9,6 @@ import org.junit.jupiter.api.Test;
 
 @NullMarked
 class TerminalTest {
-    /** Has the method that a console has since Java 22. */
-    public record NewConsole(boolean isTerminal) {}
-
     static final class Piped {
         private Piped() {}
 
@@ -21,22 +18,9 @@ class TerminalTest {
     }
 
     @Test
-    void consoleOfJava22IsAskedWhetherItIsATerminal() {
-        assertThat(Terminal.isTerminal(NewConsole.class, new NewConsole(false))).isFalse();
-        assertThat(Terminal.isTerminal(NewConsole.class, new NewConsole(true))).isTrue();
-    }
-
-    @Test
-    void consoleWithoutThatMethodIsATerminal() {
-        assertThat(Terminal.isTerminal(Object.class, new Object())).isTrue();
-    }
-
-    /** To try another Java, give its directory with {@code -Draftkms.test.java}. */
-    @Test
     void pipeIsNoTerminal() throws Exception {
-        String java = System.getProperty("raftkms.test.java", System.getProperty("java.home"));
         Process piped = new ProcessBuilder(
-                        Path.of(java, "bin", "java").toString(),
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Piped.class.getName())

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +26,6 @@ import java.util.stream.Stream;
  * @param home root of the project
  * @param launcher a release's {@code bin/raftkms}, which then starts every process with its own flags
  * @param asUnit whether the launcher runs members and relays as their systemd units do
- * @param java the JVM's launcher
  * @param sharedClasses archive of classes that the JVM maps instead of reading the jars
  * @param replaced entries of the class path that come before the program's own classes: directories, or all jars of one
  * @param traced see {@link #tracedIn}
@@ -37,7 +34,6 @@ public record Program(
         Path home,
         Optional<Path> launcher,
         boolean asUnit,
-        Path java,
         Optional<Path> sharedClasses,
         List<Path> replaced,
         Optional<Path> traced) {
@@ -51,7 +47,8 @@ public record Program(
     private static final Duration TRAINED = Duration.ofSeconds(120);
     private static final String MAIN = "io.raftkms.signer.Main";
 
-    private static final Pattern JAVA_VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
+    /** Every process runs on the Java of the tests. */
+    public static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     /**
      * How a command ended.
@@ -62,20 +59,15 @@ public record Program(
     public record Outcome(int exitCode, String output, String errors) implements Serializable {}
 
     public Program(
-            Path home,
-            Optional<Path> launcher,
-            boolean asUnit,
-            Path java,
-            Optional<Path> sharedClasses,
-            List<Path> replaced) {
-        this(home, launcher, asUnit, java, sharedClasses, replaced, Optional.empty());
+            Path home, Optional<Path> launcher, boolean asUnit, Optional<Path> sharedClasses, List<Path> replaced) {
+        this(home, launcher, asUnit, sharedClasses, replaced, Optional.empty());
     }
 
     /**
      * Every process runs with {@code --verbose}, and has this temporary directory. Call this after the other variants.
      */
     public Program tracedIn(Path temporary) {
-        return new Program(home, launcher, asUnit, java, sharedClasses, replaced, Optional.of(temporary));
+        return new Program(home, launcher, asUnit, sharedClasses, replaced, Optional.of(temporary));
     }
 
     private List<String> withVerbose(List<String> arguments) {
@@ -93,7 +85,7 @@ public record Program(
                 Optional<Path> launcher = Optional.ofNullable(System.getenv("RAFTKMS_LAUNCHER"))
                         .map(file -> Path.of(file).toAbsolutePath());
                 return launcher.isPresent()
-                        ? new Program(home, launcher, false, ownJava(), Optional.empty(), List.of())
+                        ? new Program(home, launcher, false, Optional.empty(), List.of())
                         : of(home).withSharedClasses();
             }
         }
@@ -106,25 +98,17 @@ public record Program(
      * @param home root of that checkout
      */
     public static Program of(Path home) {
-        return new Program(home.toAbsolutePath(), Optional.empty(), false, ownJava(), Optional.empty(), List.of());
+        return new Program(home.toAbsolutePath(), Optional.empty(), false, Optional.empty(), List.of());
     }
 
-    static Path ownJava() {
-        return Path.of(System.getProperty("java.home"), "bin", "java");
-    }
-
-    /** The runtime in one word: {@code launcher} or, for example, {@code jdk17}. */
-    public String runtime() throws IOException {
-        return launcher.isPresent() ? "launcher" : "jdk" + javaVersion();
-    }
-
-    public Program withJava(Path other) {
-        return new Program(home, launcher, asUnit, other, Optional.empty(), replaced);
+    /** The runtime in one word: {@code launcher} or, for example, {@code jdk25}. */
+    public String runtime() {
+        return launcher.isPresent() ? "launcher" : "jdk" + Runtime.version().feature();
     }
 
     /** With the release's own flags instead of the suites' quick start, and under the memory limits of the units. */
     public Program asInProduction() {
-        return new Program(home, launcher, true, java, sharedClasses, replaced);
+        return new Program(home, launcher, true, sharedClasses, replaced);
     }
 
     /**
@@ -137,7 +121,6 @@ public record Program(
                 home,
                 Optional.empty(),
                 false,
-                java,
                 Optional.empty(),
                 Stream.concat(Stream.of(classes), replaced.stream()).toList());
     }
@@ -155,7 +138,8 @@ public record Program(
                 return this;
             }
             Path directory = Files.createDirectories(home.resolve("chaos-tests/target"));
-            Path archive = directory.resolve("shared-classes-" + javaVersion() + ".jsa");
+            Path archive =
+                    directory.resolve("shared-classes-" + Runtime.version().feature() + ".jsa");
             Path madeFrom = archive.resolveSibling(archive.getFileName() + ".of");
             try (FileChannel channel = FileChannel.open(
                             directory.resolve("shared-classes.lock"),
@@ -171,7 +155,7 @@ public record Program(
                     Files.writeString(madeFrom, files);
                 }
             }
-            return new Program(home, Optional.empty(), false, java, Optional.of(archive), replaced);
+            return new Program(home, Optional.empty(), false, Optional.of(archive), replaced);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -183,7 +167,7 @@ public record Program(
     /** Size and time of every jar, by which the JVM recognises them, and of the JVM itself. */
     private String filesOfClasses() throws IOException {
         List<Path> files = new ArrayList<>(jars());
-        files.add(java.toRealPath().resolveSibling("../lib/modules").normalize());
+        files.add(JAVA.toRealPath().resolveSibling("../lib/modules").normalize());
         StringBuilder text = new StringBuilder();
         for (Path file : files.stream().sorted().toList()) {
             text.append(file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file) + "\n");
@@ -336,9 +320,6 @@ public record Program(
 
     private List<String> launched(Path file, List<String> arguments) {
         List<String> command = new ArrayList<>();
-        if (!java.equals(ownJava())) {
-            command.addAll(List.of("env", "JAVA_HOME=" + java.getParent().getParent()));
-        }
         traced.ifPresent(temporary -> command.addAll(List.of(
                 "env",
                 "TMPDIR=" + temporary,
@@ -353,25 +334,23 @@ public record Program(
     }
 
     /** A JVM for a process that lives for minutes, in which the C2 compiler would take more time than it saves. */
-    static List<String> javaCommand(Path java) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                java.toString(),
+    static List<String> javaCommand() {
+        return new ArrayList<>(List.of(
+                JAVA.toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+SuppressFatalErrorMessage",
-                "-Dio.netty.allocator.type=pooled"));
-        if (versionOf(java) >= 24) {
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
-        return command;
+                "-Dio.netty.allocator.type=pooled",
+                "--sun-misc-unsafe-memory-access=allow",
+                "--enable-native-access=ALL-UNNAMED"));
     }
 
     private List<String> command(List<String> heap, List<String> arguments) throws IOException {
         if (launcher.isPresent()) {
             return launched(launcher.get(), withVerbose(arguments));
         }
-        List<String> command = javaCommand(java);
+        List<String> command = javaCommand();
         command.addAll(heap);
         traced.ifPresent(temporary -> command.add("-Djava.io.tmpdir=" + temporary));
         sharedClasses.ifPresent(archive -> command.addAll(mapping(archive)));
@@ -415,19 +394,5 @@ public record Program(
                     .orElseThrow(() -> new IllegalStateException(
                             "no packaged program in " + target + "; build it: mvn -B -DskipTests package"));
         }
-    }
-
-    /** The Java version of the JVM that runs the program, from the release file of its JDK. */
-    public int javaVersion() throws IOException {
-        return versionOf(java);
-    }
-
-    private static int versionOf(Path java) throws IOException {
-        Path release = java.toRealPath().getParent().getParent().resolve("release");
-        Matcher version = JAVA_VERSION.matcher(Files.readString(release, StandardCharsets.UTF_8));
-        if (!version.find()) {
-            throw new IllegalStateException("no JAVA_VERSION in " + release);
-        }
-        return Integer.parseInt(version.group(1));
     }
 }

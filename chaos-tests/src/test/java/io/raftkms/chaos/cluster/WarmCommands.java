@@ -7,7 +7,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +87,7 @@ final class WarmCommands {
                 .getCodeSource()
                 .getLocation()
                 .toString()));
-        List<String> command = new ArrayList<>(Program.javaCommand(Program.ownJava()));
+        List<String> command = Program.javaCommand();
         traced.ifPresent(temporary -> command.add("-Djava.io.tmpdir=" + temporary));
         command.addAll(List.of(
                 "-Xmx512m",

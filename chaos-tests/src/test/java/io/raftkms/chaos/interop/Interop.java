@@ -18,7 +18,6 @@ import io.raftkms.chaos.judge.PrivvalMessage.Kind;
 import io.raftkms.chaos.judge.RelayRecorder;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -33,8 +32,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs all trials one after the other and prints a table at the end: {@code Interop --nodes CACHE [--dialects] [--jdk25
- * JAVA] [--key-file] [--only TEXT]}. {@code --dialects} runs one trial of each dialect; {@code --key-file} shows that
+ * Runs all trials one after the other and prints a table at the end: {@code Interop --nodes CACHE [--dialects]
+ * [--key-file] [--only TEXT]}. {@code --dialects} runs one trial of each dialect; {@code --key-file} shows that
  * the nodes work without a signer; {@code Interop --list [--dialects]} prints the nodes. Exit code 0 only if all
  * passed.
  */
@@ -115,10 +114,6 @@ public final class Interop {
         trials.add(new Trial(NodeRelease.WITH_BLS, link, true, program, "bls12_381"));
         trials.add(new Trial(NodeRelease.POLYGON, link, false, program));
         trials.add(new Trial(NodeRelease.POLYGON, link, true, program));
-        if (options.containsKey("--jdk25")) {
-            NodeRelease release = NodeRelease.onePerLine().get(1);
-            trials.add(new Trial(release, link, true, program.withJava(Path.of(options.get("--jdk25")))));
-        }
         return trials;
     }
 
@@ -226,15 +221,11 @@ public final class Interop {
         }
 
         String name() {
-            try {
-                return release.version()
-                        + "-" + link.name().toLowerCase(Locale.ROOT).replace('_', '-')
-                        + (extensions ? "-ext" : "")
-                        + (keyType.equals(release.ownKeyType()) ? "" : "-" + keyType)
-                        + "-" + signers.runtime();
-            } catch (IOException noJdk) {
-                throw new UncheckedIOException(noJdk);
-            }
+            return release.version()
+                    + "-" + link.name().toLowerCase(Locale.ROOT).replace('_', '-')
+                    + (extensions ? "-ext" : "")
+                    + (keyType.equals(release.ownKeyType()) ? "" : "-" + keyType)
+                    + "-" + signers.runtime();
         }
     }
 

@@ -38,13 +38,7 @@ class ChangedBuildTest {
         Files.createDirectories(home.resolve(SOURCE).getParent());
         Files.writeString(home.resolve(SOURCE), "class Rule { int decide() { return 1; } }\n");
         writeJar(home.resolve("signer-node/target/raftkms-signer-node-1.0.jar"));
-        program = new Program(
-                home,
-                Optional.empty(),
-                false,
-                Path.of(System.getProperty("java.home"), "bin", "java"),
-                Optional.empty(),
-                List.of());
+        program = new Program(home, Optional.empty(), false, Optional.empty(), List.of());
         build = new ChangedBuild(program);
     }
 

@@ -81,7 +81,7 @@ final class StalledFsyncs extends Trial {
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         ProcessBuilder sweep = new ProcessBuilder(
-                build.java().toString(),
+                Program.JAVA.toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xms512m",

@@ -13,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connections to RPC addresses. A firewall or a load balancer can drop a connection without telling either end. Java
@@ -35,7 +33,6 @@ final class NodeConnections {
     private static final Duration UNTIL_CLOSED = Duration.ofMinutes(1);
 
     private static final Map<ExtraAuthorities, NodeConnections> SHARED = new ConcurrentHashMap<>();
-    private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
 
     private final ExtraAuthorities authorities;
     /** The addresses to which the client may have a connection. */
@@ -113,18 +110,9 @@ final class NodeConnections {
         return client;
     }
 
-    /** Before Java 21, a client cannot be closed, and ends when it is collected. */
-    private static void closeLater(Object old) {
-        if (old instanceof AutoCloseable closeable) {
-            CompletableFuture.delayedExecutor(UNTIL_CLOSED.toNanos(), TimeUnit.NANOSECONDS, NodeHttp.THREADS)
-                    .execute(() -> {
-                        try {
-                            closeable.close();
-                        } catch (Exception e) {
-                            LOG.debug("an old RPC client could not be closed", e);
-                        }
-                    });
-        }
+    private static void closeLater(HttpClient old) {
+        CompletableFuture.delayedExecutor(UNTIL_CLOSED.toNanos(), TimeUnit.NANOSECONDS, NodeHttp.THREADS)
+                .execute(old::close);
     }
 
     /** A proxy in front of the node may speak HTTP/2 alone. */
