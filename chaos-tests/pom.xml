@@ -209,7 +209,7 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <!-- They share the processors with the members: as in the other tests, the second compiler takes more than it saves. -->
-          <argLine>${raftkms.test.compiler} -XX:+UseSerialGC</argLine>
+          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} -XX:+UseSerialGC</argLine>
           <forkCount>2</forkCount>
           <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <systemPropertyVariables>

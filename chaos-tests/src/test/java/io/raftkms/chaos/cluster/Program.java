@@ -342,6 +342,7 @@ public record Program(
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+SuppressFatalErrorMessage",
                 "-Dio.netty.allocator.type=pooled",
+                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
                 "--sun-misc-unsafe-memory-access=allow",
                 "--enable-native-access=ALL-UNNAMED"));
     }
