@@ -252,6 +252,21 @@ class HaltedChainCasesTest {
         assertGoesOn(trial, trial.command());
     }
 
+    /** The lost precommit has completed a block. The restored node shows only our prevote, and still waits at that height. */
+    @Test
+    void voteOnARestoredNodeDoesNotReplaceTheCheckOfTheHeight() throws IOException {
+        List<Node> restored = List.of(new Node(State.PEERLESS, Memory.COPY_OF_OPEN_HEIGHT));
+        OutageTrial trial = prepared(
+                new Outage(Others.WAITING, Position.PRECOMMIT, Place.EVERYWHERE, restored, Rpc.OWN_NODES),
+                Procedure.RAISE);
+
+        Plan end = trial.command();
+        trial.restartAndReconnect();
+
+        assertThat(Submissions.failure(end).map(Failure::code)).contains(MessageCode.HALT_NOT_CONFIRMED);
+        assertThat(trial.world.signedTwice).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void keyIsReadyBeforeTheLaunch(boolean newChain) throws IOException {

@@ -153,6 +153,14 @@ final class WaitingChain {
         }
     }
 
+    boolean showsVoteAbove(KeyState after, HeightRoundStep floor) {
+        return facts.chain()
+                .openVotes()
+                .highestAtHalt(floor)
+                .filter(vote -> ChainGuards.isAbove(vote, after))
+                .isPresent();
+    }
+
     /** No ground, not even {@link Statement#IGNORE_RPC}, outweighs a vote that a node shows. */
     void requireNoVoteAbove(KeyState after, HeightRoundStep floor) {
         guards.requireNotAbove(

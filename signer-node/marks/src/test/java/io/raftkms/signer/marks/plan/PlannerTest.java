@@ -569,7 +569,9 @@ class PlannerTest {
                 MessageCode.MARK_BELOW_SIGNATURE);
 
         apply(new Command.Enrol(KEY, floor(90)));
-        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS), MessageCode.MARK_BELOW_SIGNATURE);
+        Intent detected = Intent.of(KEY, DETECTED, CHAIN_WAITS);
+        assertThat(plan(detected)).isEqualTo(new Plan.Ask(HALTED_HEIGHT, 101));
+        assertRefused(answer(detected, HALTED_HEIGHT, "101"), MessageCode.MARK_BELOW_SIGNATURE);
         chain.unreadable = true;
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC), MessageCode.MARK_BELOW_SIGNATURE);
     }
