@@ -40,6 +40,13 @@ class MarkSimulationTest {
         fixtures.close();
     }
 
+    /** In these histories, a takeover is interrupted after it has unsealed a key that was paused, or lowered. */
+    @ParameterizedTest
+    @ValueSource(longs = {1799408693181L, 1799408693214L})
+    void interruptedTakeoverOfASealedKeyEndsLikeAnUninterruptedOne(long seed) throws IOException {
+        assertThat(Simulation.run(fixtures, History.of(seed)).broken()).isEmpty();
+    }
+
     @Test
     void historiesKeepEveryPromise() throws IOException {
         Duration duration = Duration.ofSeconds(Long.getLong("raftkms.simulation.seconds", 0));

@@ -57,6 +57,7 @@ final class Submissions {
         Violation.require(entries < MOST_ENTRIES, name + " ends");
         LedgerState after = leader.ledger;
         String expected = leader.describe();
+        boolean pausesOnlyInBetween = List.of("state init", "take-over").contains(name) && !leader.is(KeyState::paused);
         int total = entries;
         for (int cut = 1; triesInterruptions && cut <= total && end instanceof Plan.Done; cut++) {
             leader.ledger = before;
@@ -65,7 +66,7 @@ final class Submissions {
             for (boolean sameProcess : List.of(true, false)) {
                 leader.ledger = interrupted;
                 Plan again = carryOut(command.next(sameProcess), command, untilDone, sameProcess, MOST_ENTRIES);
-                if (List.of("state init", "take-over").contains(name) && cut < total && leader.is(KeyState::paused)) {
+                if (pausesOnlyInBetween && cut < total && leader.is(KeyState::paused)) {
                     // The repeated command reports this pause, and advises the resumption.
                     leader.submit(new Command.Resume(new KeySelection.One(world.fixtures.key)));
                 }

@@ -44,12 +44,21 @@ record LowerBound(Intent intent, Facts facts) {
         HeightRoundStep lowered = facts.ledger()
                 .key(intent.key())
                 // Another signer may have signed the file since then.
-                .filter(key -> !key.sealed())
+                .filter(key -> !key.sealed() && !awaitsLift(key))
                 .flatMap(LowerBound::loweredFrom)
                 .orElse(mark);
         return facts.shown()
                 .filter(shown -> shown.at().compareTo(mark) > 0)
                 .filter(shown -> shown.at().compareTo(given) > 0 && shown.at().compareTo(lowered) > 0);
+    }
+
+    /** A takeover unseals the key just below the position's height, and can be interrupted before it raises the mark. */
+    private boolean awaitsLift(KeyState key) {
+        return key.seal().isPresent()
+                && key.lacksStateFile()
+                && facts.shown()
+                        .filter(shown -> shown.at().height() == key.mark().nextHeight())
+                        .isPresent();
     }
 
     /** The ledger keeps only the last lowering, but an earlier one may have passed the height of the first mark. */
