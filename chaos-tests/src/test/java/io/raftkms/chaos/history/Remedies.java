@@ -113,6 +113,7 @@ final class Remedies {
         return printed.replace("STATE_FILE", validator.state.toString())
                         .replace("KEY_FILE", validator.key.file().toString())
                         .replace("URL", validator.rpc())
+                        .replace("=HEIGHT", "=" + validator.chain.height())
                         .replace(" --height HEIGHT", height(printed, validator))
                 + switch (Shell.nameOf(printed)) {
                     case "chain take-over" -> " --old-signer-stopped --yes --no-wait";
@@ -124,9 +125,9 @@ final class Remedies {
                 };
     }
 
-    /** After a second signer, the advice asks for the chain's latest height. Otherwise it means the key's last signature. */
+    /** After a second signer and on a halted chain, the advice asks for the chain's latest height. Otherwise it means the key's last signature. */
     private static String height(String printed, Validator validator) {
-        return printed.startsWith("state raise") && !printed.contains("--chain-waits") && validator.hasSecondSigner()
+        return printed.startsWith("state raise") && (printed.contains("--chain-waits") || validator.hasSecondSigner())
                 ? " --height " + validator.chain.height()
                 : MarkWork.lastPosition(validator);
     }

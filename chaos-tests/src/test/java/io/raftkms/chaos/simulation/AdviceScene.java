@@ -9,7 +9,6 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
@@ -17,7 +16,6 @@ import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -144,13 +142,15 @@ final class AdviceScene {
     Optional<HeightRoundStep> position(Remedy remedy) {
         return value(remedy, "--height")
                 .map(word -> word.replaceFirst(".*=", ""))
-                .map(word -> word.equals(Placeholder.HEIGHT.toString()) ? world.chain.height() : Long.parseLong(word))
-                .map(height -> value(remedy, "--step")
-                        .map(step -> new HeightRoundStep(
-                                height,
-                                Integer.parseInt(value(remedy, "--round").orElseThrow()),
-                                Step.valueOf(step.toUpperCase(Locale.ROOT))))
-                        .orElseGet(() -> HeightRoundStep.endOf(height)));
+                .map(word -> word.equals(Placeholder.HEIGHT.toString()) ? lookedUp(remedy) : Long.parseLong(word))
+                .map(height -> RemedyWords.position(remedy, height));
+    }
+
+    private long lookedUp(Remedy remedy) {
+        if (remedy.arguments().contains("--step")) {
+            return world.chain.openHeight();
+        }
+        return RemedyWords.name(remedy).equals("state raise") ? world.chain.closedHeight() : world.chain.height();
     }
 
     void startNode() {

@@ -109,6 +109,7 @@ final class AdviceTrial {
             ChainStatus line = watched.report().chain(Fixtures.CHAIN).orElseThrow();
             Advice advice = RemedyReport.advice(line.next(), line.remedies());
             world.note(world.describe() + "\n    status: " + line.cause() + ": " + line.next());
+            RemedyWords.requireLookup(advice, Optional.empty());
             // A step that holds only "if the chain waits" is taken once waiting has not helped.
             if (follow(advice, idleLooks == AdviceScene.LOOKS - 1 && world.chain.waitsForUs())) {
                 idleLooks = 0;

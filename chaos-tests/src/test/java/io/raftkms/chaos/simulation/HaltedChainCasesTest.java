@@ -253,17 +253,17 @@ class HaltedChainCasesTest {
     }
 
     /** The lost precommit has completed a block. The restored node shows only our prevote, and still waits at that height. */
-    @Test
-    void voteOnARestoredNodeDoesNotReplaceTheCheckOfTheHeight() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"RAISE", "RAISE_FROM_STATUS", "TAKE_OVER_WITH_OLD_FILE"})
+    void voteOnARestoredNodeDoesNotReplaceTheCheckOfTheHeight(Procedure procedure) throws IOException {
         List<Node> restored = List.of(new Node(State.PEERLESS, Memory.COPY_OF_OPEN_HEIGHT));
         OutageTrial trial = prepared(
-                new Outage(Others.WAITING, Position.PRECOMMIT, Place.EVERYWHERE, restored, Rpc.OWN_NODES),
-                Procedure.RAISE);
+                new Outage(Others.WAITING, Position.PRECOMMIT, Place.EVERYWHERE, restored, Rpc.OWN_NODES), procedure);
 
         Plan end = trial.command();
         trial.restartAndReconnect();
 
-        assertThat(Submissions.failure(end).map(Failure::code)).contains(MessageCode.HALT_NOT_CONFIRMED);
+        assertThat(Submissions.failure(end).map(Failure::code)).contains(MessageCode.MARK_BELOW_SIGNATURE);
         assertThat(trial.world.signedTwice).isFalse();
     }
 

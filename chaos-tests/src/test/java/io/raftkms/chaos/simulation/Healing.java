@@ -216,7 +216,9 @@ record Healing(World world, Operator operator) {
                         : takeOver(arguments.contains("--state"), waits);
             case "state import" -> operator.giveFile(world.file(), false, waits);
             case "state raise" ->
-                waits ? raiseOrImport(height.map(Long::valueOf), arguments.contains("--ignore-rpc")) : operator.raise();
+                waits
+                        ? raiseOrImport(height.map(any -> operator.endOfNewest()), arguments.contains("--ignore-rpc"))
+                        : operator.raise();
             case "state recover" -> operator.recover(waits, height.isPresent());
             case "state confirm" -> operator.confirm();
             case "state lower" -> {
@@ -239,8 +241,8 @@ record Healing(World world, Operator operator) {
     }
 
     /** The advice holds only if the key has not voted at the halted height. If it has, its state file shows the vote. */
-    private Plan raiseOrImport(Optional<Long> height, boolean ignoreRpc) {
-        Plan end = operator.raiseForWaitingChain(height.map(HeightRoundStep::endOf), ignoreRpc);
+    private Plan raiseOrImport(Optional<HeightRoundStep> floor, boolean ignoreRpc) {
+        Plan end = operator.raiseForWaitingChain(floor, ignoreRpc);
         return end instanceof Plan.Ask && !isFromBeforeReset(World.positionOf(world.file()))
                 ? operator.giveFile(world.file(), true, true)
                 : end;

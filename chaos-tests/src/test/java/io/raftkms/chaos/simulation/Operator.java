@@ -231,6 +231,7 @@ final class Operator {
         return submissions.run(name, true, repeated -> {
             Plan plan = rule.apply(OptionalLong.empty());
             usedOverride |= givesHeight;
+            Submissions.failure(plan).ifPresent(why -> RemedyWords.requireLookup(why.advice(), Optional.empty()));
             // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
             return plan instanceof Plan.Ask ask
                             && (!stalled || ask.height() == newest.getAsLong() || ask.height() == world.chain.height())
@@ -386,6 +387,10 @@ final class Operator {
                     plan instanceof Plan.Submit submit && submit.operatorsWord().isPresent();
             Violation.require(!overrides || choseOverride(intent), "an override is chosen");
             usedOverride |= overrides;
+            Optional<Long> given = intent.claim() instanceof Claim.HigherMark higher
+                    ? higher.at().map(HeightRoundStep::height)
+                    : Optional.empty();
+            Submissions.failure(plan).ifPresent(why -> RemedyWords.requireLookup(why.advice(), given));
             return plan;
         }
         Optional<Advice> warning =

@@ -1,5 +1,7 @@
 package io.raftkms.chaos.simulation;
 
+import static io.raftkms.chaos.simulation.RemedyWords.name;
+
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.simulation.Outage.Memory;
 import io.raftkms.chaos.simulation.Outage.Others;
@@ -7,25 +9,32 @@ import io.raftkms.chaos.simulation.Outage.Place;
 import io.raftkms.chaos.simulation.Outage.State;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import io.raftkms.signer.signing.reason.RpcSituation;
+import io.raftkms.signer.signing.reason.Situation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Plays an {@link Outage}. The operator knows the chain's height and nothing about the last vote, follows the manual, answers
- * every question truthfully, pastes the position that a refusal advises, and gives no override.
+ * every question truthfully, pastes the command that a refusal or the status advises, and gives no override.
  */
 @NullMarked
 final class OutageTrial {
@@ -33,6 +42,8 @@ final class OutageTrial {
     private static final int SETTLING_TICKS = 10;
 
     private static final int MOST_TICKS = 100;
+
+    private static final Pattern LOOKUP = Pattern.compile("look up block (\\d+) .* HEIGHT with (\\d+)");
 
     enum Procedure {
         /** {@code state init} alone, beside the nodes of a remote signer that has stopped. */
@@ -43,6 +54,8 @@ final class OutageTrial {
         INIT_AND_RAISE_TO_HEIGHT,
         /** {@code state raise --chain-waits} on a single member that was restored from a copy. */
         RAISE,
+        /** The same with the command that the status prints for the node's refused request. */
+        RAISE_FROM_STATUS,
         RECOVER,
         TAKE_OVER,
         /** The state file is a copy from the height before, which the manual forbids. */
@@ -86,7 +99,7 @@ final class OutageTrial {
         if (procedure == Procedure.OLD_FILE_AFTER_DIRECTORY) {
             world.show(world.file());
         }
-        if (procedure == Procedure.RAISE) {
+        if (isRestoredMember()) {
             world.leader.restore(backup);
         } else if (procedure == Procedure.RECOVER) {
             new Exits(world, operator).lose(backup);
@@ -95,10 +108,14 @@ final class OutageTrial {
         }
     }
 
+    private boolean isRestoredMember() {
+        return procedure == Procedure.RAISE || procedure == Procedure.RAISE_FROM_STATUS;
+    }
+
     private void launch() {
         world.leader.submit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         world.signer = World.Signer.FILE;
-        if (procedure == Procedure.RAISE || procedure == Procedure.RECOVER) {
+        if (isRestoredMember() || procedure == Procedure.RECOVER) {
             world.leader.submit(
                     new Command.Enrol(world.fixtures.key, new Enrolment.NewChain(world.chain.openHeight())));
             world.signer = World.Signer.CLUSTER;
@@ -175,7 +192,7 @@ final class OutageTrial {
     /** Brings the nodes into their states. */
     void prepare() {
         if (procedure == Procedure.INIT_AND_RAISE || procedure == Procedure.INIT_AND_RAISE_TO_HEIGHT) {
-            asAdvised(operator.init(operator.endOfNewest()), operator::init);
+            asAdvised(operator.init(operator.endOfNewest()));
         }
         world.signer = world.leader.state().isPresent() ? World.Signer.CLUSTER : World.Signer.STOPPED;
         for (int node : nodes) {
@@ -202,37 +219,63 @@ final class OutageTrial {
 
     /** The command that opens the height. */
     Plan command() {
-        return switch (procedure) {
-            case INIT -> asAdvised(operator.init(operator.endOfNewest()), operator::init);
-            case INIT_AND_RAISE_TO_HEIGHT -> asAdvised(raise(operator.endOfNewest()), this::raise);
-            case INIT_AND_RAISE, RAISE ->
-                asAdvised(operator.raiseForWaitingChain(Optional.empty(), false), this::raise);
-            case RECOVER -> operator.recover(true, false);
-            case TAKE_OVER -> operator.giveFile(world.file(), true, true);
-            case TAKE_OVER_WITH_OLD_FILE, OLD_FILE_AFTER_DIRECTORY -> operator.giveFile(oldFile, true, true);
-        };
+        return asAdvised(
+                switch (procedure) {
+                    case INIT -> operator.init(operator.endOfNewest());
+                    case INIT_AND_RAISE_TO_HEIGHT -> raise(Optional.of(operator.endOfNewest()));
+                    case INIT_AND_RAISE, RAISE -> raise(Optional.empty());
+                    case RAISE_FROM_STATUS -> status().flatMap(this::paste).orElseGet(() -> raise(Optional.empty()));
+                    case RECOVER -> operator.recover(true, false);
+                    case TAKE_OVER -> operator.giveFile(world.file(), true, true);
+                    case TAKE_OVER_WITH_OLD_FILE, OLD_FILE_AFTER_DIRECTORY -> operator.giveFile(oldFile, true, true);
+                });
     }
 
-    private Plan raise(HeightRoundStep mark) {
-        return operator.raiseForWaitingChain(Optional.of(mark), false);
+    private Plan raise(Optional<HeightRoundStep> mark) {
+        return operator.raiseForWaitingChain(mark, false);
     }
 
-    private static Plan asAdvised(Plan end, Function<HeightRoundStep, Plan> again) {
-        return Submissions.failure(end).stream()
-                .flatMap(failure -> failure.advice().remedies().stream())
-                .map(Remedy::arguments)
-                .filter(words -> words.contains("--step") && !words.contains("--ignore-rpc"))
-                .findFirst()
-                .map(words -> new HeightRoundStep(
-                        Long.parseLong(valueOf("--height", words)),
-                        Integer.parseInt(valueOf("--round", words)),
-                        Step.valueOf(valueOf("--step", words).toUpperCase(Locale.ROOT))))
-                .map(again)
+    /** The status takes the halted height from our node, which may be stuck. */
+    private Optional<Advice> status() {
+        return world.nodes
+                .refusal()
+                .map(refusal -> ReasonCode.UNCONFIRMED.advice(new Situation(
+                        Fixtures.CHAIN,
+                        "raftkms.toml",
+                        new Situation.Holder(HolderKind.THIS_MEMBER, "a"),
+                        RpcSituation.NONE,
+                        OptionalLong.of(refusal.asked().height()))));
+    }
+
+    private Plan asAdvised(Plan end) {
+        return Submissions.failure(end)
+                .filter(why -> why.code() == MessageCode.MARK_BELOW_SIGNATURE)
+                .flatMap(why -> paste(why.advice()))
                 .orElse(end);
     }
 
-    private static String valueOf(String option, List<String> words) {
-        return words.get(words.indexOf(option) + 1);
+    /** Runs the advised command that opens a height without an override; empty if there is none, or its condition is false. */
+    private Optional<Plan> paste(Advice advice) {
+        return advice.remedies().stream()
+                .filter(remedy -> name(remedy).equals("state init")
+                        || (name(remedy).equals("state raise")
+                                && remedy.arguments().contains("--chain-waits")))
+                .filter(remedy -> !RemedyWords.isOverride(remedy))
+                .findFirst()
+                .flatMap(remedy -> height(remedy, advice)
+                        .map(height -> RemedyWords.position(remedy, height))
+                        .map(at -> name(remedy).equals("state init") ? operator.init(at) : raise(Optional.of(at))));
+    }
+
+    /** The printed height. For a placeholder, the operator does what the text says, with a block explorer that is right. */
+    private Optional<Long> height(Remedy remedy, Advice advice) {
+        if (!remedy.placeholders().contains(Placeholder.HEIGHT)) {
+            return RemedyWords.value(remedy, "--height").map(Long::valueOf);
+        }
+        Matcher lookup = LOOKUP.matcher(advice.sentence());
+        Violation.require(lookup.find(), "the advice says how to find the height: " + advice.sentence());
+        boolean blockExists = Long.parseLong(lookup.group(1)) <= world.chain.height();
+        return blockExists ? Optional.empty() : Optional.of(Long.valueOf(lookup.group(2)));
     }
 
     /** Restarts the nodes as they are, and then ends every fault. A node without peers asks for nil, and then for the block. */

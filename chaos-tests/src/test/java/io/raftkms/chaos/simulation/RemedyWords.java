@@ -1,11 +1,15 @@
 package io.raftkms.chaos.simulation;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.Statement;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +29,33 @@ final class RemedyWords {
         return remedy.arguments().contains("--ignore-rpc")
                 || remedy.arguments().contains("--new-chain")
                 || (name(remedy).equals("state recover") && remedy.arguments().contains("--height"));
+    }
+
+    /**
+     * A command takes its height as the operator's check that the chain has not passed a stuck node. So no advice may fill
+     * it in, if the command lets the key sign without new blocks.
+     *
+     * @param given the height that the operator has given to the command that prints this advice
+     */
+    static void requireLookup(Advice advice, Optional<Long> given) {
+        for (Remedy remedy : advice.remedies()) {
+            boolean opensHeight =
+                    remedy.arguments().contains("--chain-waits") || name(remedy).equals("state init");
+            boolean filledIn = value(remedy, "--height")
+                    .filter(word -> !word.endsWith(Placeholder.HEIGHT.name()))
+                    .filter(word -> !given.map(String::valueOf).equals(Optional.of(word)))
+                    .isPresent();
+            Violation.require(!(opensHeight && filledIn), "only the operator names the height in " + remedy);
+        }
+    }
+
+    static HeightRoundStep position(Remedy remedy, long height) {
+        return value(remedy, "--step")
+                .map(step -> new HeightRoundStep(
+                        height,
+                        Integer.parseInt(value(remedy, "--round").orElseThrow()),
+                        Step.valueOf(step.toUpperCase(Locale.ROOT))))
+                .orElseGet(() -> HeightRoundStep.endOf(height));
     }
 
     static Path fileOf(Remedy remedy) {

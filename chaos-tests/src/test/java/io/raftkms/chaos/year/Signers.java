@@ -40,6 +40,11 @@ final class Signers implements AutoCloseable {
      * @param healthy whether the cluster as a whole is healthy
      */
     record Line(String state, String cause, String next, boolean healthy) {
+        /** The same line after the operator has looked up the chain's newest block. */
+        Line withHeight(long newest) {
+            return new Line(state, cause, next.replace("--height HEIGHT", "--height " + newest), healthy);
+        }
+
         static Line of(String status, String chainId) throws IOException {
             return of(JSON.readTree(status), chainId);
         }

@@ -183,7 +183,7 @@ final class Stages {
         // Until the halt is certain, the status advises waiting for the next blocks.
         Signers.Line halt = signers.await(chain.id(), UNCONFIRMED, "--chain-waits");
         // The chain's rpc is another validator's node, and only our own node can show that it holds no vote.
-        signers.follow(halt, "--rpc", node.rpc());
+        signers.follow(halt.withHeight(chain.height()), "--rpc", node.rpc());
         node.restart();
         return "halted after height " + halted + ", continued as advised: " + signsAgain();
     }

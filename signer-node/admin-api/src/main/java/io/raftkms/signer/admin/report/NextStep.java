@@ -7,6 +7,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.SigningTwice;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
@@ -298,7 +299,7 @@ public record NextStep(
                         "Run this command with the old signer's state file",
                         Remedy.run("chain take-over").with(id(), "--chain-waits", "--state", Placeholder.STATE_FILE)),
                 "\nWithout that file, ",
-                override(Remedy.run("state raise"), lastClosed(), "--ignore-rpc")));
+                override(Remedy.run("state raise"), Placeholder.HEIGHT, "--ignore-rpc")));
     }
 
     /** Before a first block above height 1, no node lists the validators, so their votes cannot be evidence. */
@@ -306,14 +307,12 @@ public record NextStep(
         return withoutBlock && situation.haltedAt().orElse(0) > 1;
     }
 
-    private long lastClosed() {
-        return situation.haltedAt().orElseThrow() - 1;
-    }
-
     private Advice override(Remedy command, Object... height) {
+        long open = situation.haltedAt().orElseThrow();
         return Advice.of(
                         "only an override can help if the chain waits for this validator, because no node lists the validators"
-                                + " before the first block. " + SigningTwice.beforeOverride(lastClosed() + 1),
+                                + " before the first block. " + HeightLookup.ofBlockBefore(open)
+                                + SigningTwice.beforeOverride(open),
                         command.chain(id())
                                 .with("--chain-waits", "--height")
                                 .with(height)
@@ -454,7 +453,7 @@ public record NextStep(
 
     private Advice recoverHalted() {
         if (listsNoValidators()) {
-            return override(Remedy.run("state recover"), id() + "=" + lastClosed());
+            return override(Remedy.run("state recover"), Placeholder.HEIGHT.after(id() + "="));
         }
         return ifWaiting(
                 "Run this command", Remedy.run("state recover").chain(id()).with("--chain-waits"));

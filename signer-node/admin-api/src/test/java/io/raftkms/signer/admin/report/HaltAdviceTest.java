@@ -104,7 +104,7 @@ class HaltAdviceTest {
                         .build());
 
         assertThat(cluster.line().remedies()).extracting(RemedyReport::action).containsExactly("run", "restart_node");
-        assertThat(cluster.line().remedies().get(0).arguments()).endsWith("--height", "9", "--chain-waits");
+        assertThat(cluster.line().remedies().get(0).arguments()).endsWith("--height", "HEIGHT", "--chain-waits");
     }
 
     @Test

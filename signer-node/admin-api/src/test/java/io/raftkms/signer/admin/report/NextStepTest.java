@@ -46,13 +46,13 @@ class NextStepTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     500 | halted                              | restart_node
-                    20  | halted unconfirmed                  | state raise --height 500 --chain-waits, restart_node
+                    20  | halted unconfirmed                  | state raise --height HEIGHT --chain-waits, restart_node
                     500 | halted unconfirmed stated           | restart_node
-                    499 | halted unconfirmed stated           | state raise --height 500 --chain-waits, restart_node
+                    499 | halted unconfirmed stated           | state raise --height HEIGHT --chain-waits, restart_node
                     500 | halted unconfirmed nofile           | chain take-over --chain-waits --state STATE_FILE, restart_node
                     500 | halted unconfirmed nofile recovered | state recover --chain-waits, restart_node
                     501 | halted unconfirmed                  | ''
-                    0   | halted unconfirmed genesis stated   | state raise --height 500 --chain-waits, restart_node
+                    0   | halted unconfirmed genesis stated   | state raise --height HEIGHT --chain-waits, restart_node
                     20  | halted unconfirmed genesis          | chain take-over --chain-waits --state STATE_FILE, restart_node
                     500 | halted unconfirmed genesis nofile recovered | ''
                     601 | halted                              | ''
@@ -68,7 +68,7 @@ class NextStepTest {
                     UNCONFIRMED       | 20   | unconfirmed nofile rpc       | ''
                     UNCONFIRMED       | 20   | unconfirmed nofile           | state confirm --rpc URL
                     UNCONFIRMED       | 20   | unconfirmed nofile recovered | state recover --rpc URL
-                    NOT_ENROLLED      | 500  | halted unconfirmed           | state raise --height 500 --chain-waits, restart_node
+                    NOT_ENROLLED      | 500  | halted unconfirmed           | state raise --height HEIGHT --chain-waits, restart_node
                     PAUSED            | 500  | halted                       | restart_node
                     HEIGHT_REGRESSION | 600  | rpc                          | ''
                     """)

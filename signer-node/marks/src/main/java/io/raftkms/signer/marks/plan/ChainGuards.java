@@ -66,15 +66,19 @@ public final class ChainGuards {
      * vote.
      */
     void requireNotAbove(Optional<OpenVotes.Vote> highest, KeyState state, Function<HeightRoundStep, Advice> next) {
-        highest.filter(vote -> isAbove(vote, state)).ifPresent(vote -> {
-            throw belowSignature(
-                    "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
-                            + vote.at(),
-                    state.reached(),
-                    vote.trusted()
-                            ? next.apply(vote.at())
-                            : Advice.of(next.apply(vote.at()), "\n", MarkAdvice.distrust(key.chainId())));
-        });
+        highest.filter(vote -> isAbove(
+                        SeenVote.found(vote.at(), true),
+                        state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
+                        state.reached()))
+                .ifPresent(vote -> {
+                    throw belowSignature(
+                            "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
+                                    + vote.at(),
+                            state.reached(),
+                            vote.trusted()
+                                    ? next.apply(vote.at())
+                                    : Advice.of(next.apply(vote.at()), "\n", MarkAdvice.distrust(key.chainId())));
+                });
     }
 
     /** Why the trusted nodes do not show that there is no further vote at the height that is being decided. */
@@ -83,13 +87,6 @@ public final class ChainGuards {
         return votes.trouble()
                 .or(() -> new Evidence.Absent<>(votes.readAt()).asOf(asked).trouble())
                 .filter(why -> chain.hasRpc());
-    }
-
-    static boolean isAbove(OpenVotes.Vote vote, KeyState state) {
-        return isAbove(
-                SeenVote.found(vote.at(), true),
-                state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
-                state.reached());
     }
 
     private static boolean isAbove(SeenVote vote, Authorship author, HeightRoundStep mark) {

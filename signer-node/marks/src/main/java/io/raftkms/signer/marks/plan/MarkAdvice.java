@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,11 +26,13 @@ final class MarkAdvice {
     private static final String AWAIT_OTHER_VOTES =
             "Connect your node to the other validators, wait until they have voted, and repeat the command.";
 
-    private static final String OVERRIDE =
+    private static final String ONLY_AN_OVERRIDE =
             "\nIf that is impossible, only an override can replace this evidence, and the"
-                    + " validator can double-sign if you are wrong. Make sure that a lost node never starts again, and ask the"
-                    + " other validators whether /consensus_state on their nodes has a vote of this key. Only if no node has such"
-                    + " a vote, and the key has never signed a later height under this chain id, run this command for the chain's last block, and keep every --rpc that you gave: ";
+                    + " validator can double-sign if you are wrong. ";
+
+    private static final String CONDITIONS_OF_OVERRIDE = "Make sure that a lost node never starts again, and ask the"
+            + " other validators whether /consensus_state on their nodes has a vote of this key. Only if no node has such"
+            + " a vote, and the key has never signed a later height under this chain id, run this command, and keep every --rpc that you gave: ";
 
     private MarkAdvice() {}
 
@@ -86,22 +89,25 @@ final class MarkAdvice {
      *
      * @param again the command without a height
      * @param override the command with the override
+     * @param open the height at which the key would sign
      */
-    static Failure refusal(Ground.Missing missing, Remedy again, Remedy override) {
+    static Failure refusal(Ground.Missing missing, Remedy again, Remedy override, long open) {
+        String lookup = override.placeholders().contains(Placeholder.HEIGHT) ? HeightLookup.ofBlockBefore(open) : "";
+        Advice lastResort = Advice.of(ONLY_AN_OVERRIDE + lookup + CONDITIONS_OF_OVERRIDE, override.asOptional());
         Advice next = switch (missing.gap()) {
             case NODE_AHEAD ->
                 Advice.of(
                         "The key may have voted at the later height. Check the chain's height in a block explorer, and use"
                                 + " a node that has its newest block: ",
                         again.with("--rpc", Placeholder.URL));
-            case NODE_UNREAD -> Advice.of(READ_EVERY_NODE + OVERRIDE, override.asOptional());
-            case VALIDATORS_UNREAD -> Advice.of("Repeat the command." + OVERRIDE, override.asOptional());
+            case NODE_UNREAD -> Advice.of(READ_EVERY_NODE, lastResort);
+            case VALIDATORS_UNREAD -> Advice.of("Repeat the command.", lastResort);
             case NO_BLOCK ->
                 Advice.of(
                         "On a chain with an initial_height above 1, no node can list the validators before the first"
-                                + " block. So give the newest state file of the signer that ran last." + OVERRIDE,
-                        override.asOptional());
-            case TOO_FEW_VOTES -> Advice.of(AWAIT_OTHER_VOTES + OVERRIDE, override.asOptional());
+                                + " block. So give the newest state file of the signer that ran last.",
+                        lastResort);
+            case TOO_FEW_VOTES -> Advice.of(AWAIT_OTHER_VOTES, lastResort);
             case STILL_CHANGING -> Advice.of("Repeat the command.");
         };
         return Failure.of(MessageCode.WATCH_NOT_DONE, missing.observed(), next);
@@ -140,16 +146,19 @@ final class MarkAdvice {
                 && (intent.has(Statement.IGNORE_RPC)
                         || (intent.has(Statement.CHAIN_WAITS)
                                 && facts.chain().openVotes().listsNoValidatorsAt(vote.height())));
-        Remedy remedy = state.isEmpty()
-                ? Remedy.run("state init")
-                        .chain(intent.chainId())
-                        .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
-                : raise(intent.chainId(), vote)
-                        .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")
-                        .withIf(overrides, "--ignore-rpc");
+        // After a plain raise, the key signs nothing until the chain has confirmed the mark.
+        boolean opensHeight = state.isEmpty() || intent.has(Statement.CHAIN_WAITS);
+        Remedy remedy = Remedy.run(state.isEmpty() ? "state init" : "state raise")
+                .chain(intent.chainId())
+                .with("--height", opensHeight ? Placeholder.HEIGHT : vote.height())
+                .with("--round", vote.round(), "--step", vote.step())
+                .withIf(state.isPresent() && intent.has(Statement.CHAIN_WAITS), "--chain-waits")
+                .withIf(overrides, "--ignore-rpc");
         return Advice.of(
                 IMPORT + ". If that file is lost, make sure that the key has signed nothing after this vote. ",
-                overrides ? "If it has, the validator can double-sign. Then use this override: " : "Then run: ",
+                overrides ? "If it has, the validator can double-sign. " : "",
+                opensHeight ? HeightLookup.ofVoteAt(vote.height()) : "",
+                overrides ? "Then use this override: " : "Then run: ",
                 remedy.asOptional(),
                 facts.chain().hasGivenNodes() && state.isPresent() ? "\nKeep every --rpc that you gave." : "");
     }

@@ -617,15 +617,6 @@ public final class Planner {
         }
         rehearse(chain.raise(rehearsed, floor, bound.above(floor)), MessageCode.RAISE_REFUSED);
         bound.requireNotAbove(after().mark());
-        // The refusal of a vote advises a raise to that vote, and a raise with a height does not ask for the halted
-        // height.
-        boolean checksHeightFirst = intent.claim() instanceof Claim.HigherMark
-                && stated.isEmpty()
-                && intent.lacks(Statement.HALTED_HEIGHT)
-                && chain.showsVoteAbove(after(), floor);
-        if (checksHeightFirst) {
-            return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));
-        }
         chain.requireNoVoteAbove(after(), floor);
         requireNoSignatureAbove(after().reached());
         // The leader has neither the operator's file nor the operator's addresses.

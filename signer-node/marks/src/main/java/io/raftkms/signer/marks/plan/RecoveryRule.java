@@ -290,9 +290,9 @@ public final class RecoveryRule {
         Ground ground = given.isPresent() ? rule.byOperatorsWord() : rule.byNetwork();
         if (ground instanceof Ground.Missing missing) {
             Remedy again = again(facts).with("--chain-waits");
-            Remedy override = again.with("--height", facts.chainId() + "=" + last)
+            Remedy override = again.with("--height", Placeholder.HEIGHT.after(facts.chainId() + "="))
                     .withIf(chain.hasGivenNodes(), "--rpc", Placeholder.URL);
-            return new Plan.Wait(MarkAdvice.refusal(missing, again, override));
+            return new Plan.Wait(MarkAdvice.refusal(missing, again, override, last + 1));
         }
         return withoutFile(facts, state, last, chain, Optional.of(ground));
     }

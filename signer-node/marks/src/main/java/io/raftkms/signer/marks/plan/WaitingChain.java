@@ -153,14 +153,6 @@ final class WaitingChain {
         }
     }
 
-    boolean showsVoteAbove(KeyState after, HeightRoundStep floor) {
-        return facts.chain()
-                .openVotes()
-                .highestAtHalt(floor)
-                .filter(vote -> ChainGuards.isAbove(vote, after))
-                .isPresent();
-    }
-
     /** No ground, not even {@link Statement#IGNORE_RPC}, outweighs a vote that a node shows. */
     void requireNoVoteAbove(KeyState after, HeightRoundStep floor) {
         guards.requireNotAbove(
@@ -188,10 +180,7 @@ final class WaitingChain {
         Remedy again = intent.claim() instanceof Claim.FromFiles
                 ? Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE)
                 : Remedy.run("state raise").chain(intent.chainId());
-        // A height from a refused request is only the node's word, so the operator must look it up.
-        Remedy raise = stated || nodeAnswers()
-                ? MarkAdvice.raise(intent.chainId(), floor)
-                : again.with("--height", Placeholder.HEIGHT);
+        Remedy raise = stated ? MarkAdvice.raise(intent.chainId(), floor) : again.with("--height", Placeholder.HEIGHT);
         Remedy override = (intent.claim() instanceof Claim.FromFiles ? again : raise)
                 .with("--chain-waits", "--ignore-rpc")
                 .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL);
@@ -202,7 +191,8 @@ final class WaitingChain {
             say.accept("note: if you have the newest state file of the signer that ran last, give that file to `"
                     + Remedy.named("chain take-over") + "` with --state and --chain-waits. Never give an older copy.");
         }
-        throw new CommandException(List.of(MarkAdvice.refusal(missing, again.with("--chain-waits"), override)));
+        throw new CommandException(List.of(
+                MarkAdvice.refusal(missing, again.with("--chain-waits"), override, OpenVotes.heightAfter(floor))));
     }
 
     /**

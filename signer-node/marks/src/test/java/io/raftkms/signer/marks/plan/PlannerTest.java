@@ -569,9 +569,7 @@ class PlannerTest {
                 MessageCode.MARK_BELOW_SIGNATURE);
 
         apply(new Command.Enrol(KEY, floor(90)));
-        Intent detected = Intent.of(KEY, DETECTED, CHAIN_WAITS);
-        assertThat(plan(detected)).isEqualTo(new Plan.Ask(HALTED_HEIGHT, 101));
-        assertRefused(answer(detected, HALTED_HEIGHT, "101"), MessageCode.MARK_BELOW_SIGNATURE);
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS), MessageCode.MARK_BELOW_SIGNATURE);
         chain.unreadable = true;
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC), MessageCode.MARK_BELOW_SIGNATURE);
     }
@@ -591,7 +589,7 @@ class PlannerTest {
         assertThat(refusal.advice().remedies())
                 .singleElement()
                 .satisfies(remedy -> assertThat(remedy.words())
-                        .containsSequence("--height", "100", "--chain-waits", "--ignore-rpc"));
+                        .containsSequence("--height", "HEIGHT", "--chain-waits", "--ignore-rpc"));
         assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
 
         chain.silentNodes.clear();

@@ -280,7 +280,7 @@ class RecoveryRuleTest {
         Failure reason = ((Plan.Wait) run(WAITS)).reason();
         assertThat(reason.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
         assertThat(reason.detail()).contains("node third");
-        assertThat(reason.advice().remedies().get(0).words()).containsSequence("--height", "chain-1=500");
+        assertThat(reason.advice().remedies().get(0).words()).containsSequence("--height", "chain-1=HEIGHT");
         assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
 
         assertThat(((Plan.Ask) run(new Claims(true, NEWEST, NONE))).warnings()).hasSize(1);

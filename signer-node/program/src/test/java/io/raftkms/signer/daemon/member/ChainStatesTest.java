@@ -221,8 +221,8 @@ class ChainStatesTest {
 
         ChainStatus halted = scene.line(
                 CHAIN, ChainState.MARK_UNCONFIRMED, chain -> chain.next().contains("raise"));
-        assertThat(halted.next()).endsWith("--height 5000 --chain-waits");
-        scene.follow(halted.next());
+        assertThat(halted.next()).contains("block 5001", "HEIGHT with 5000").endsWith("--height HEIGHT --chain-waits");
+        scene.follow(halted.next().replace("--height HEIGHT", "--height 5000"));
 
         assertThat(scene.line(ChainState.WAITING_FOR_NODE).next()).contains("restart the node");
         scene.startNode();

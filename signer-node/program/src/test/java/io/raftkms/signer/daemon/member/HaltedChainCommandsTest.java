@@ -212,7 +212,7 @@ class HaltedChainCommandsTest {
         assertThat(run(22, "state raise --height 501 --chain-waits --rpc " + node.uri()))
                 .contains("RK-2517", "but at 501");
         assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
-                .contains("RK-2516", "--height 501 --round 0 --step prevote --chain-waits");
+                .contains("RK-2516", "HEIGHT with 501", "--height HEIGHT --round 0 --step prevote --chain-waits");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
         run(0, "state raise --height 501 --round 0 --step prevote --chain-waits --rpc " + node.uri());
 

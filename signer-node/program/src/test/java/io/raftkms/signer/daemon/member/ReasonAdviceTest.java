@@ -142,7 +142,8 @@ class ReasonAdviceTest {
     }
 
     /** The chain has no RPC, so a halted height opens only with an override that the operator chooses. */
-    private StatusScene.Run runWithOverrideIfAsked(String command) {
+    private StatusScene.Run runWithOverrideIfAsked(String printed) {
+        String command = printed.replace("HEIGHT", String.valueOf(ASKED - 1));
         StatusScene.Run run =
                 scene.runIn(homes, command.startsWith("cluster cert renew") ? withRelaysRequest(command) : command);
         if (!command.contains("--chain-waits")) {

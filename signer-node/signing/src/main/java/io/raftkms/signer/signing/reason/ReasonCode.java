@@ -343,8 +343,12 @@ public enum ReasonCode {
             return Advice.of(
                             "act only if the chain is waiting for this validator at height " + height
                                     + " and the key has never signed"
-                                    + " at that height under this chain id, not even before a rollback; in that case, run this command and then restart the node: ",
-                            Remedy.run("state raise").chain(s.chainId()).with("--height", height - 1, "--chain-waits"))
+                                    + " at that height under this chain id, not even before a rollback. "
+                                    + HeightLookup.ofBlockBefore(height)
+                                    + "Run this command, and then restart the node: ",
+                            Remedy.run("state raise")
+                                    .chain(s.chainId())
+                                    .with("--height", Placeholder.HEIGHT, "--chain-waits"))
                     .then(Remedy.restartNode(s.chainId()));
         }
         Advice byNode = Advice.of("nothing to do: " + what

@@ -38,7 +38,7 @@ class ReasonCodeTest {
             if (advice.contains("state raise")) {
                 assertThat(situation.haltedAt()).isEqualTo(HALTED);
                 assertThat(advice)
-                        .endsWith("raftkms state raise -c " + FILE + " --chain-id one --height 499 --chain-waits");
+                        .endsWith("raftkms state raise -c " + FILE + " --chain-id one --height HEIGHT --chain-waits");
             }
         }
     }
