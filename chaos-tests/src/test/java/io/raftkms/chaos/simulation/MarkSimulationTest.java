@@ -129,6 +129,7 @@ class MarkSimulationTest {
                 1798949608425L,
                 1798954122991L, // a repeated import of the export at height 0
                 1798969872195L, // the nodes restart in the tick in which RPC confirms the mark
+                1799409885422L, // the status is read between the first vote after a silence and its commit
             })
     @Tag("slow")
     void historyThatOnceFailedKeepsEveryPromise(long seed) throws IOException {

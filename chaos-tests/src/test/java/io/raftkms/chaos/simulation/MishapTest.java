@@ -1,6 +1,8 @@
 package io.raftkms.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -79,6 +81,46 @@ class MishapTest {
         assertThat(new Healing(world, operator).run()).isTrue();
         assertThat(world.leader.state().orElseThrow().lowering()).isEmpty();
         assertThat(world.risks).isEmpty();
+    }
+
+    /** Without RPC, the validator has missed several blocks, and the cluster has just signed its first request since. */
+    private void signAfterSilence() throws IOException {
+        startOldSigner(Layout.ONE_NODE, false);
+        assertThat(new Healing(world, operator).run()).isTrue();
+        world.rpc.set(ModelRpc.Mode.ABSENT);
+        assertThat(operator.pause()).isInstanceOf(Plan.Done.class);
+        for (int block = 0; block < 6; block++) {
+            world.runToNextBlock();
+        }
+        assertThat(operator.resume()).isInstanceOf(Plan.Done.class);
+        for (int tick = 0; tick < 100 && !world.nodes.answered(); tick++) {
+            world.run(1);
+        }
+        assertThat(world.blocksMissedByHealthyNodes()).isGreaterThanOrEqualTo(5);
+        assertThat(new Status(world).read(false)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void statusMayBeOkFromTheFirstVoteAfterASilence(boolean halted) throws IOException {
+        signAfterSilence();
+        world.setHalted(halted);
+
+        assertThatCode(new Status(world)::checkTruth).doesNotThrowAnyException();
+    }
+
+    /** The model's status does not see a cut link, so it stays OK. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void simulationRejectsAnOkWhoseVoteReachesNoCommit(int blocksLater) throws IOException {
+        signAfterSilence();
+        world.linked = false;
+        world.chain.setConnected(0, false);
+        for (int block = 0; block < blocksLater; block++) {
+            world.runToNextBlock();
+        }
+
+        assertThatThrownBy(new Status(world)::checkTruth).isInstanceOf(Violation.class);
     }
 
     private void holdPrevote(int node, Position prevote) {

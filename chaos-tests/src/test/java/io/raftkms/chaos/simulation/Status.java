@@ -30,10 +30,28 @@ record Status(World world) {
         }
         world.events.add(Event.STATUS_OF_SILENT_VALIDATOR);
         Optional<Advice> finding = read(waits);
+        if (finding.isEmpty() && !waits && votesAgain()) {
+            checkNextCommit();
+            return;
+        }
         Violation.require(finding.isPresent(), "the status is not OK while the validator's votes are missing");
         Violation.require(
                 !waits || world.waitsForLostVote() || !finding.get().remedies().isEmpty(),
                 "the status names a step while the chain waits for us");
+    }
+
+    /** The commits show the end of a silence only one block after the first vote. */
+    private boolean votesAgain() {
+        return world.nodes.answered() && world.openSignatures().anyMatch(world.chain::networkHas);
+    }
+
+    /** An OK that rests on a vote at the open height must come true, unless the chain can make no block. */
+    private void checkNextCommit() {
+        long open = world.chain.openHeight();
+        world.runToNextBlock();
+        Violation.require(
+                world.halted || world.chain.lastVotedHeight() >= open,
+                "the next commit has the validator's vote if the status is OK again");
     }
 
     /** The next step; empty if the status has no finding. */

@@ -332,10 +332,16 @@ final class World {
             return false;
         }
         long before = chain.height();
+        runToNextBlock();
+        return chain.height() == before && (halted || chain.waitsForUs());
+    }
+
+    /** Gives up after a few block times. */
+    void runToNextBlock() {
+        long before = chain.height();
         for (int tick = 0; tick < WATCH_TICKS && chain.height() == before; tick++) {
             run(1);
         }
-        return chain.height() == before && (halted || chain.waitsForUs());
     }
 
     private void follow(ConfirmationRule.Outcome outcome) {
