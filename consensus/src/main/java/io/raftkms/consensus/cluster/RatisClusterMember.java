@@ -311,11 +311,6 @@ public final class RatisClusterMember implements ClusterMember {
         return raft().map(running -> running.view.group()).orElseGet(() -> GroupConfiguration.configured(List.of()));
     }
 
-    /** True if the newest configuration entry in this member's log is removing it. */
-    boolean isLeaving() {
-        return raft().map(running -> running.view.isLeaving()).orElse(false);
-    }
-
     /** True if this member has not heard from a leader for so long that it should ask the other members. */
     boolean isLeaderless() {
         return contact.since().compareTo(settings.timeouts().budget().leaderless()) > 0;

@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
  * the removal. More often it does not, because the leader stops sending entries to a member as soon as the removal is
  * committed. While this member does not hear from a leader, it therefore asks the other members. If one of them knows a
  * newer membership without this member, the process exits.
+ *
+ * <p>A new leader may discard the entry that begins the addition of a member. That is no removal, and the member can be
+ * added again. A joining member therefore draws no conclusion until its log proves that it was added. If the cluster
+ * adds and removes the member before that, the other members refuse its next hello, and it exits in the same way.
  */
 final class RemovalWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalWatch.class);
@@ -27,7 +31,7 @@ final class RemovalWatch implements Runnable {
     /** Whether this member joins a running cluster and may still be waiting to be added. */
     private final boolean joins;
 
-    private volatile boolean wasMember;
+    private volatile boolean wasAdded;
     private int waits;
 
     RemovalWatch(RatisClusterMember member) {
@@ -38,17 +42,11 @@ final class RemovalWatch implements Runnable {
 
     @Override
     public void run() {
+        boolean wasMember = wasEverMember();
         GroupConfiguration now = member.loggedGroup();
-        if (now.index() < 0) {
+        if (now.index() < 0 || !wasMember) {
             logWaiting();
-        } else if (now.ids().contains(self)) {
-            wasMember = true;
-            if (leaderless()) {
-                askOthers(now);
-            }
-        } else if (joins && !wasEverMember()) {
-            logWaiting();
-        } else if (now.settled()) {
+        } else if (!now.ids().contains(self) && now.settled() && isNewest(now)) {
             halt("This member's own log records the removal at entry " + now.index());
         } else if (leaderless()) {
             askOthers(now);
@@ -57,17 +55,28 @@ final class RemovalWatch implements Runnable {
 
     /** Called when Ratis has shut itself down. It also does that on a member that was removed. */
     void closed(String how) {
+        boolean wasMember = wasEverMember();
         GroupConfiguration now = member.loggedGroup();
-        boolean removed = now.index() >= 0 && !now.ids().contains(self);
-        if (removed && (!joins || wasEverMember())) {
+        if (!wasMember) {
+            member.failStop.halt(MessageCode.RAFT_CLOSED, "The addition of this member is not complete. " + how, null);
+        } else if (now.index() >= 0 && !now.ids().contains(self)) {
             halt(how);
         } else {
             member.failStop.halt(MessageCode.RAFT_CLOSED, how, null);
         }
     }
 
+    /** Call this before reading the membership, which could otherwise be from before the addition. */
     private boolean wasEverMember() {
-        return wasMember || member.isLeaving();
+        if (member.raft().filter(running -> running.view.provesAddition()).isPresent()) {
+            wasAdded = true;
+        }
+        return !joins || wasAdded;
+    }
+
+    /** When a leader sends entries again, Ratis briefly falls back to an older membership, which may lack this member. */
+    private boolean isNewest(GroupConfiguration group) {
+        return member.groups.newestInEffect() && member.loggedGroup().index() == group.index();
     }
 
     private boolean leaderless() {

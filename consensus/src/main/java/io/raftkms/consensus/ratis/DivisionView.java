@@ -85,10 +85,15 @@ public final class DivisionView {
         return new GroupConfiguration(now.getLogEntryIndex(), committed, changing, read.members());
     }
 
-    /** True while a change that removes this member is under way. */
-    public boolean isLeaving() {
+    /**
+     * True if the newest membership proves that no leader can discard this member's addition. A change has two entries.
+     * The first entry lists the old and the new members, and proves nothing about a member that is only among the new
+     * ones. A leader writes the second entry, or begins another change, only after the previous entry is committed.
+     */
+    public boolean provesAddition() {
         RaftConfiguration now = division.getRaftConf();
-        return has(now::getPreviousPeers, self) && !has(now::getCurrentPeers, self);
+        boolean changing = !now.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
+        return now.getLogEntryIndex() >= 0 && has(changing ? now::getPreviousPeers : now::getCurrentPeers, self);
     }
 
     /**
