@@ -169,8 +169,9 @@ public final class ChildProcess implements AutoCloseable {
 
     public String logTail(int lines) {
         try {
-            List<String> all =
-                    Files.readString(log, StandardCharsets.UTF_8).lines().toList();
+            // A kill can cut a character in half, which Files.readString would refuse.
+            String text = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+            List<String> all = text.lines().toList();
             return String.join("\n", all.subList(Math.max(0, all.size() - lines), all.size()));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -45,6 +45,10 @@ public final class ProcessCluster implements Cluster {
     private static final int FAIL_STOP_EXIT = 30;
     private static final Pattern START_ON_BAD_DISK =
             Pattern.compile("(?s)RK-3004.*(No space left on device|Input/output error)");
+    /** Ratis shuts down if the election timer expires on a member that its membership does not list. */
+    private static final Pattern INTERRUPTED_ADDITION =
+            Pattern.compile("(?s)RK-3002.*The addition of this member is not complete");
+
     private static final int LAST_LINES = 10;
 
     private final String chainId;
@@ -459,7 +463,8 @@ public final class ProcessCluster implements Cluster {
 
     /**
      * Starts a member again, as its service manager would, if a fault has ended it: its certificate seemed to be out of date
-     * under a wrong clock, or its disk failed while it was starting. Call this only after all faults are healed.
+     * under a wrong clock, its disk failed while it was starting, or it lost the leader that was adding it. Call this only
+     * after all faults are healed.
      */
     public void restartAfterFault(Member member) {
         ChildProcess process = member.process();
@@ -474,11 +479,12 @@ public final class ProcessCluster implements Cluster {
 
     private static boolean wasEndedByFault(ChildProcess process) {
         int code = process.exitCode().orElse(0);
-        return code == TLS_EXIT
-                || (code == FAIL_STOP_EXIT
-                        && START_ON_BAD_DISK
-                                .matcher(process.logTail(LAST_LINES))
-                                .find());
+        if (code != FAIL_STOP_EXIT) {
+            return code == TLS_EXIT;
+        }
+        String lastLines = process.logTail(LAST_LINES);
+        return START_ON_BAD_DISK.matcher(lastLines).find()
+                || INTERRUPTED_ADDITION.matcher(lastLines).find();
     }
 
     /**
