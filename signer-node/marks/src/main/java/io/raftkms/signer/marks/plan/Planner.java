@@ -310,8 +310,8 @@ public final class Planner {
                 && enrolled.doubt().isPresent()) {
             return finishWaiting(enrolled, ChosenFile.highest(given.files()));
         }
+        // After a rollback, RPC may have confirmed the lower mark meanwhile.
         boolean interruptedBeforeRaise = intent.claim() instanceof Claim.ChainHeight
-                && enrolled.doubt().isPresent()
                 && bound.above(enrolled.mark())
                         .filter(shown -> shown.at().height() == enrolled.mark().nextHeight())
                         .isPresent();

@@ -999,6 +999,21 @@ class PlannerTest {
         assertThat(state().mark()).isEqualTo(prevote);
     }
 
+    @Test
+    void repeatedTakeOverLiftsAMarkThatWasConfirmedBelowTheShownPosition() {
+        HeightRoundStep prevote = new HeightRoundStep(105, 0, Step.PREVOTE);
+        shown = Optional.of(ShownPosition.of(prevote, "state.json"));
+        Intent intent = Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), OLD_SIGNER_STOPPED);
+        apply(((Plan.Submit) plan(intent)).commands().getFirst());
+        apply(new Command.Confirm(KEY, state().awaitsConfirmation().orElseThrow(), 102));
+        assertThat(state().doubt()).isEmpty();
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(104));
+
+        carryOut(intent);
+
+        assertThat(state().mark()).isEqualTo(prevote);
+    }
+
     @ParameterizedTest
     @MethodSource("marksFromAHeight")
     void greatLiftIsAskedForAndOnlyTheOverrideAvoidsIt(Intent intent) {
