@@ -43,7 +43,7 @@ final class OutageTrial {
 
     private static final int MOST_TICKS = 100;
 
-    private static final Pattern LOOKUP = Pattern.compile("look up block (\\d+) .* HEIGHT with (\\d+)");
+    private static final Pattern LOOKUP = Pattern.compile("newest block is (\\d+).* HEIGHT with (\\d+)");
 
     enum Procedure {
         /** {@code state init} alone, beside the nodes of a remote signer that has stopped. */
@@ -274,8 +274,8 @@ final class OutageTrial {
         }
         Matcher lookup = LOOKUP.matcher(advice.sentence());
         Violation.require(lookup.find(), "the advice says how to find the height: " + advice.sentence());
-        boolean blockExists = Long.parseLong(lookup.group(1)) <= world.chain.height();
-        return blockExists ? Optional.empty() : Optional.of(Long.valueOf(lookup.group(2)));
+        boolean isNewest = Long.parseLong(lookup.group(1)) == world.chain.height();
+        return isNewest ? Optional.of(Long.valueOf(lookup.group(2))) : Optional.empty();
     }
 
     /** Restarts the nodes as they are, and then ends every fault. A node without peers asks for nil, and then for the block. */

@@ -280,7 +280,8 @@ public final class RecoveryRule {
                     MessageCode.CHAIN_NOT_WAITING,
                     "the RPC node ends at block " + shown + ", below the given height " + given.getAsLong(),
                     Advice.of(
-                            "Give the newest block, not the halted height. If the node is stuck, run: ",
+                            "Give the newest block that a block explorer shows, not the halted height. If the explorer has"
+                                    + " the given block, the node is stuck. Then use another node: ",
                             Remedy.run("state recover")
                                     .chain(facts.chainId())
                                     .with("--chain-waits", "--rpc", Placeholder.URL)));

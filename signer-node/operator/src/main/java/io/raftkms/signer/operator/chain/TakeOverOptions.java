@@ -74,7 +74,9 @@ public record TakeOverOptions(
         // The operator vouches for the height after this one, so a height that was given earlier must still fit.
         Object newest = height.filter(given -> waitsAt.orElse(given + 1) == given + 1)
                 // A new chain has no block to look up.
-                .or(() -> initialHeight.map(first -> waitsAt.orElse(first) - 1).filter(closed -> closed > 0))
+                .or(() -> initialHeight
+                        .filter(first -> first > 1 && waitsAt.orElse(first) == first)
+                        .map(first -> first - 1))
                 .<Object>map(given -> given)
                 .orElse(Placeholder.HEIGHT);
         Remedy stopped = others.with("--old-signer-stopped");
@@ -85,7 +87,10 @@ public record TakeOverOptions(
         Advice halt = waitsAt.isEmpty()
                 ? Advice.NONE
                 : Advice.of(" The chain seems to wait for this validator at height " + waitsAt.getAsLong()
-                        + ". Omit --chain-waits unless a block explorer confirms that.");
+                        + ". Omit --chain-waits unless a block explorer confirms that."
+                        + (files.isEmpty() && newest == Placeholder.HEIGHT && initialHeight.isPresent()
+                                ? " If the chain has no block yet, HEIGHT is one below the initial_height in its genesis file."
+                                : ""));
         return Advice.of(
                 "Run the command without options on a terminal, or answer with options. Stop the old signer permanently. "
                         + StopOrder.NODE_FIRST,

@@ -221,8 +221,13 @@ class ChainStatesTest {
 
         ChainStatus halted = scene.line(
                 CHAIN, ChainState.MARK_UNCONFIRMED, chain -> chain.next().contains("raise"));
-        assertThat(halted.next()).contains("block 5001", "HEIGHT with 5000").endsWith("--height HEIGHT --chain-waits");
-        scene.follow(halted.next().replace("--height HEIGHT", "--height 5000"));
+        assertThat(halted.next())
+                .contains("newest block is 5000", "HEIGHT with 5000")
+                .endsWith("--height HEIGHT --chain-waits");
+        String raise = StatusScene.commands(halted.next()).getFirst().replace("HEIGHT", "5000");
+        // The chain has no RPC, so only an override opens its height.
+        assertThat(scene.run(raise).err()).contains("RK-2518", "--ignore-rpc");
+        scene.works(raise + " --ignore-rpc");
 
         assertThat(scene.line(ChainState.WAITING_FOR_NODE).next()).contains("restart the node");
         scene.startNode();

@@ -24,9 +24,10 @@ public final class HeightLookup {
         return of(open, open);
     }
 
+    /** Asks for the newest block, because an explorer with a pruned node does not find an old block either. */
     private static String of(long open, long argument) {
-        return "A node can be stuck at an earlier height than the chain, so look up block " + open
-                + " in a block explorer. Continue only if that block does not exist, and replace " + Placeholder.HEIGHT
-                + " with " + argument + ". ";
+        return "A node can be stuck at an earlier height than the chain, so look up the chain in a block explorer."
+                + " Continue only if its newest block is " + (open - 1) + ", or if it has no block yet. Replace "
+                + Placeholder.HEIGHT + " with " + argument + ". ";
     }
 }
