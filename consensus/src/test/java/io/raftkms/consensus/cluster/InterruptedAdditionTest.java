@@ -13,6 +13,7 @@ import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
@@ -101,7 +102,8 @@ class InterruptedAdditionTest extends OwnCluster {
 
         Cables.plug(joiner);
 
-        List<MessageCode> faults = cluster.faults.get(joiner.self()).faults();
+        List<MessageCode> faults =
+                Objects.requireNonNull(cluster.faults.get(joiner.self())).faults();
         patiently().until(() -> !faults.isEmpty());
         assertThat(faults).containsOnly(MessageCode.MEMBER_REMOVED);
         cluster.closeEnded(joiner.self());
