@@ -214,7 +214,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- mvn -DwithoutCloud -DskipTests -pl signer-node/program -am package: the program without the libraries of AWS and Google. -->
+      <!-- mvn -DwithoutCloud -Dmaven.test.skip -pl signer-node/program -am package: the program without the libraries of AWS and Google. -->
       <id>without-cloud</id>
       <activation>
         <property>
