@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs more of them, and {@code -Draftkms.simulation.seed=N} begins at that seed.
  */
 @NullMarked
+@Tag("slow")
 class AdviceSimulationTest {
     private static final long[] ONCE_FAILED = {1, 3, 9, 16, 39, 84, 119, 280, 295, 364};
 

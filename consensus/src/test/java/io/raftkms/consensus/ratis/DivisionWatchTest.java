@@ -17,10 +17,12 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches a real Ratis server during a leadership transfer. Holding the vote file's monitor simulates a slow disk. */
+@Tag("slow")
 class DivisionWatchTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -35,6 +35,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Against a fake that answers as Google Cloud KMS and the token server do. The credentials are always those of a file, so
  * the metadata server is never asked.
  */
+@Tag("slow")
 class GcpKmsDeviceTest {
     private static final String NAME = "projects/p/locations/europe-west1/keyRings/r/cryptoKeys/k/cryptoKeyVersions/1";
     private static final String TOKEN = "ya29.access";

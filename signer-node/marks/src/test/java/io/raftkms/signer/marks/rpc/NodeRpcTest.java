@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Unexpected answers of a node's RPC. */
 @Timeout(60)
+@Tag("slow")
 class NodeRpcTest {
     private static final byte[] PIECE = "0,".repeat(32 * 1024).getBytes(StandardCharsets.US_ASCII);
 
