@@ -27,6 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
@@ -36,6 +40,7 @@ import org.jspecify.annotations.NullMarked;
 final class ScarceCluster implements AutoCloseable {
     static final String RELAY = "relay";
     private static final int FIRST_BLOCKS = 4;
+    private static final Duration POLL = Duration.ofMillis(500);
 
     final ProcessCluster members;
 
@@ -188,17 +193,38 @@ final class ScarceCluster implements AutoCloseable {
                 .atMost(TestValidator.LIMIT)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(500))
+                .pollInterval(POLL)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> {
-                    for (String name : scarcities.keySet()) {
-                        if (hasExited(name)) {
-                            assertThat(name).as("a process that has exited").isIn(victims);
-                            start(name);
-                        }
-                    }
-                    return condition.call();
-                });
+                .until(() -> holds(condition, victims));
+    }
+
+    /** Keeps restarting victims during the check, because a vote waits for minutes if the relay exits just then. */
+    private boolean holds(Callable<Boolean> condition, List<String> victims) throws Exception {
+        restartExited(victims);
+        FutureTask<Boolean> check = new FutureTask<>(condition);
+        Thread.ofPlatform().daemon().name("check").start(check);
+        try {
+            while (true) {
+                try {
+                    return check.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+                } catch (TimeoutException stillRunning) {
+                    restartExited(victims);
+                }
+            }
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof Exception cause ? cause : failed;
+        } finally {
+            check.cancel(true);
+        }
+    }
+
+    private void restartExited(List<String> victims) throws IOException {
+        for (String name : scarcities.keySet()) {
+            if (hasExited(name)) {
+                assertThat(name).as("a process that has exited").isIn(victims);
+                start(name);
+            }
+        }
     }
 
     /** Each victim among the members must start an election. Then the node must get a signature that needs all victims. */
