@@ -148,12 +148,16 @@ final class MarkAdvice {
                                 && facts.chain().openVotes().listsNoValidatorsAt(vote.height())));
         // After a plain raise, the key signs nothing until the chain has confirmed the mark.
         boolean opensHeight = state.isEmpty() || intent.has(Statement.CHAIN_WAITS);
-        Remedy remedy = Remedy.run(state.isEmpty() ? "state init" : "state raise")
-                .chain(intent.chainId())
-                .with("--height", opensHeight ? Placeholder.HEIGHT : vote.height())
-                .with("--round", vote.round(), "--step", vote.step())
-                .withIf(state.isPresent() && intent.has(Statement.CHAIN_WAITS), "--chain-waits")
-                .withIf(overrides, "--ignore-rpc");
+        Object height = opensHeight ? Placeholder.HEIGHT : vote.height();
+        Remedy remedy = state.isEmpty()
+                ? Remedy.run("state init")
+                        .chain(intent.chainId())
+                        .with("--height", height, "--round", vote.round(), "--step", vote.step())
+                : Remedy.run("state raise")
+                        .chain(intent.chainId())
+                        .with("--height", height, "--round", vote.round(), "--step", vote.step())
+                        .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")
+                        .withIf(overrides, "--ignore-rpc");
         return Advice.of(
                 IMPORT + ". If that file is lost, make sure that the key has signed nothing after this vote. ",
                 overrides ? "If it has, the validator can double-sign. " : "",
