@@ -80,9 +80,20 @@ final class Handover {
         home.takeKey(written.resolveSibling("taken.json"));
     }
 
-    /** The members continue from the node's state file, and then export one. */
+    /**
+     * The members continue from the node's state file, and then export one. The chain waits for its sole validator. A node
+     * that was stopped in the middle of its proposal votes for nil next, which needs that statement.
+     */
     void throughMembers(ProcessCluster cluster, String address) throws IOException, InterruptedException {
-        cluster.onLeader("state", "import", "--chain-id", chainId, "--old-signer-stopped", written.toString());
+        cluster.onLeader(
+                "state",
+                "import",
+                "--chain-id",
+                chainId,
+                "--old-signer-stopped",
+                "--chain-waits",
+                "--yes",
+                written.toString());
         cluster.awaitReady(MINUTE);
         home.signBy(address);
         goOn();
