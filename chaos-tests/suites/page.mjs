@@ -32,11 +32,11 @@ function address(name) {
   return `http://${listen[1]}/`;
 }
 
-/** A member that outlives the demo's kill: one that does not lead, once the node asks through the relay. */
-async function follower() {
+/** The two members that do not lead, once the node asks through the relay. */
+async function followers() {
   const status = await (await fetch(`${address('a')}api/status`)).json();
   const settled = status.leader && status.chains[0]?.links.some(link => link.state === 'admitted');
-  return settled ? ['a', 'b', 'c'].find(name => name !== status.leader) : null;
+  return settled ? ['a', 'b', 'c'].filter(name => name !== status.leader) : null;
 }
 
 /** The leader that the demo has killed; null before that. */
@@ -44,15 +44,39 @@ async function victim() {
   return /killed member (\w+)/.exec(readFileSync(`${place}/demo.txt`, 'utf8'))?.[1] ?? null;
 }
 
-const member = await until('signing cluster', START_MS, follower);
-const origin = address(member);
+const [member, spareMember] = await until('signing cluster', START_MS, followers);
 const browser = await launchBrowser();
-const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
-/** @type {string[]} */
-const complaints = [];
-page.on('console', message => complaints.push(...(message.type() === 'error' ? [message.text()] : [])));
-page.on('pageerror', error => complaints.push(error.message));
-page.on('request', request => complaints.push(...(request.url().startsWith(origin) ? [] : [`asks ${request.url()}`])));
+
+/**
+ * Opens a member's page, and collects its errors and its requests to other addresses.
+ *
+ * @param {string} name
+ */
+async function open(name) {
+  const origin = address(name);
+  const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
+  /** @type {string[]} */
+  const complaints = [];
+  page.on('console', message => complaints.push(...(message.type() === 'error' ? [message.text()] : [])));
+  page.on('pageerror', error => complaints.push(error.message));
+  page.on('request', request =>
+    complaints.push(...(request.url().startsWith(origin) ? [] : [`asks ${request.url()}`])),
+  );
+  await page.goto(origin);
+  return { page, complaints };
+}
+
+/** @param {{ locator: (selector: string) => { click: () => Promise<void> } }} folded */
+async function unfold(folded) {
+  for (const fold of ['#explained', '#past', '#technical']) {
+    await folded.locator(`${fold} > summary`).click();
+  }
+}
+
+// On a busy machine, an election can make either follower the leader that the demo kills. So both pages are open.
+let { page, complaints } = await open(member);
+const spare = await open(spareMember);
+await unfold(spare.page);
 
 /**
  * Waits until an element has a text.
@@ -80,7 +104,7 @@ async function answer(change) {
 }
 
 try {
-  await page.goto(origin);
+  const origin = address(member);
   const sample = {
     status: await (await fetch(`${origin}api/status`)).json(),
     live: await (await fetch(`${origin}api/live`)).json(),
@@ -112,9 +136,7 @@ try {
     await page.setViewportSize({ width: 1100, height: 800 });
     return titles.join() === 'Chains now,Members' && height - y < 1200;
   });
-  for (const fold of ['#explained', '#past', '#technical']) {
-    await page.locator(`${fold} > summary`).click();
-  }
+  await unfold(page);
   await check('calls the week of a chain without RPC unknown', async () => {
     await shows('#tiles button', /demo-1.*unknown: no RPC/);
     return shows('#no-incidents', /unknown whether any was missed/);
@@ -127,6 +149,12 @@ try {
 
   const killed = await until('kill of the leader', KILL_MS, victim);
   const begun = Date.now();
+  if (killed === member) {
+    await page.close();
+    ({ page, complaints } = spare);
+  } else {
+    await spare.page.close();
+  }
   await check('shows that the killed leader is gone', () =>
     shows('#members tr', new RegExp(`^\\s*${killed}\\s*no answer`)),
   );
