@@ -18,6 +18,7 @@ import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -105,6 +106,7 @@ class HaltAdviceTest {
 
         assertThat(cluster.line().remedies()).extracting(RemedyReport::action).containsExactly("run", "restart_node");
         assertThat(cluster.line().remedies().get(0).arguments()).endsWith("--height", "HEIGHT", "--chain-waits");
+        assertThat(cluster.line().next()).contains(HeightLookup.ofBlockBefore(10));
     }
 
     @Test

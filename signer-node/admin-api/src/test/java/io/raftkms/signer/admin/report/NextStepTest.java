@@ -9,6 +9,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
@@ -60,6 +61,16 @@ class NextStepTest {
     void haltNeedsNoMemoryOfARefusal(long mark, String facts, String expected) {
         assertThat(steps(table(mark, facts).halted(false))).isEqualTo(expected);
         assertThat(table(mark, facts).halted(true).remedies()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20, halted unconfirmed",
+        "20, halted unconfirmed genesis",
+        "500, halted unconfirmed genesis nofile recovered"
+    })
+    void raiseAndOverrideAskForTheChainsNewestBlock(long mark, String facts) {
+        assertThat(table(mark, facts).halted(false).sentence()).contains(HeightLookup.ofBlockBefore(NEWEST + 1));
     }
 
     @ParameterizedTest

@@ -40,6 +40,7 @@ import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.signing.leader.Requests;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -586,6 +587,7 @@ class PlannerTest {
         assertRefused(detected, MessageCode.WATCH_NOT_DONE);
         Failure refusal = ((Plan.Refuse) plan(detected)).failure();
         assertThat(refusal.detail()).contains("node third");
+        assertThat(refusal.advice().sentence()).contains(HeightLookup.ofBlockBefore(101));
         assertThat(refusal.advice().remedies())
                 .singleElement()
                 .satisfies(remedy -> assertThat(remedy.words())

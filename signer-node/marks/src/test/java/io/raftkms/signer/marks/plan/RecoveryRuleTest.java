@@ -27,6 +27,7 @@ import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.marks.plan.RecoveryRule.Claims;
 import io.raftkms.signer.marks.plan.RecoveryRule.Facts;
 import io.raftkms.signer.marks.plan.RecoveryRule.OldKey;
+import io.raftkms.signer.signing.reason.HeightLookup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -281,6 +282,7 @@ class RecoveryRuleTest {
         assertThat(reason.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
         assertThat(reason.detail()).contains("node third");
         assertThat(reason.advice().remedies().get(0).words()).containsSequence("--height", "chain-1=HEIGHT");
+        assertThat(reason.advice().sentence()).contains(HeightLookup.ofBlockBefore(501));
         assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
 
         assertThat(((Plan.Ask) run(new Claims(true, NEWEST, NONE))).warnings()).hasSize(1);

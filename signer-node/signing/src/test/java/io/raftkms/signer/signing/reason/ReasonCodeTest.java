@@ -38,6 +38,7 @@ class ReasonCodeTest {
             if (advice.contains("state raise")) {
                 assertThat(situation.haltedAt()).isEqualTo(HALTED);
                 assertThat(advice)
+                        .contains(HeightLookup.ofBlockBefore(HALTED.getAsLong()))
                         .endsWith("raftkms state raise -c " + FILE + " --chain-id one --height HEIGHT --chain-waits");
             }
         }
