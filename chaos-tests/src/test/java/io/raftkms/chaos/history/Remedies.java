@@ -125,7 +125,10 @@ final class Remedies {
                 };
     }
 
-    /** After a second signer and on a halted chain, the advice asks for the chain's latest height. Otherwise it means the key's last signature. */
+    /**
+     * After a second signer and on a halted chain, the advice asks for the chain's latest height. Otherwise it means the
+     * key's last signature.
+     */
     private static String height(String printed, Validator validator) {
         return printed.startsWith("state raise") && (printed.contains("--chain-waits") || validator.hasSecondSigner())
                 ? " --height " + validator.chain.height()
