@@ -4,8 +4,11 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainOrigin;
+import io.raftkms.signer.admin.api.HorcruxCosigners;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.ShownPosition.OfKey;
 import io.raftkms.signer.admin.calls.AdminRoute;
@@ -69,6 +72,19 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                     .thenApply(all -> highestOfMajority(
                             own, replies.stream().map(CompletableFuture::join).toList()));
         });
+    }
+
+    /**
+     * What is known about the cosigners, if Horcrux is the key's current old signer.
+     *
+     * @param all the result of {@link #exchange}
+     */
+    Optional<HorcruxCosigners> horcrux(OfKey all) {
+        KeyId key = new KeyId(all.chainId(), ConsensusPublicKey.ofHex(all.publicKey()));
+        return Optional.ofNullable(all.origin())
+                .map(ChainOrigin::horcruxKey)
+                .filter(any -> member.ledger().key(key).isEmpty())
+                .map(any -> new HorcruxCosigners(List.of(), 0));
     }
 
     private CompletableFuture<Optional<OfKey>> ask(MemberId voter, OfKey own) {
