@@ -12,9 +12,15 @@ import org.jspecify.annotations.NullMarked;
  * Keeps one of several nodes from undoing a lowering. A node that was forgotten when its chain was reset still asks for
  * the old heights, and one signature would raise the mark above the whole new chain. Thread-safe.
  *
+ * <p>The chain may never reach the old mark, for example if it was mistyped. So the guard relaxes and ends with the
+ * heights that the mark has advanced since the lowering. The ledger has that number, so every leader counts alike.
+ *
  * <table>
  *   <caption>A request after a lowering; the first matching row applies</caption>
- *   <tr><td>the mark is within {@link #NEAR} heights of the request, or has passed the old mark<td>allowed
+ *   <tr><td>the mark has passed the old mark, or has advanced by {@link #ENDED} heights<td>allowed
+ *   <tr><td>the mark is within {@link #NEAR} heights of the request<td>allowed
+ *   <tr><td>the mark has advanced by {@link #SETTLED} heights, and is within as many of the request<td>allowed: a
+ *       healthy standby can be that far ahead of a slow node, and a forgotten node costs at most these heights
  *   <tr><td>another node has asked to vote for a block near the mark, within {@link #LIVE}<td>refused: the chain is
  *       there, because a node that only catches up asks for nil
  *   <tr><td>the request is nearer to the mark than to the old mark<td>allowed
@@ -27,6 +33,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class OldChainGuard {
     static final int NEAR = 3;
+    static final int SETTLED = 100;
+    /** About a day on a fast chain. Until then, the status names a forgotten node that keeps asking. */
+    static final int ENDED = 100_000;
+
     static final Duration LONGEST = Duration.ofMinutes(10);
     static final Duration LIVE = Duration.ofSeconds(30);
 
@@ -47,7 +57,11 @@ final class OldChainGuard {
                 || mark >= lowering.from().height()) {
             return false;
         }
-        if (height - mark <= NEAR) {
+        long advanced = mark - lowering.to().height();
+        if (advanced >= ENDED) {
+            return false;
+        }
+        if (height - mark <= (advanced < SETTLED ? NEAR : SETTLED)) {
             if (votesForBlock && height >= mark) {
                 blockVotes.put(key.key(), new BlockVote(lowering.index(), node, nowNanos));
             }

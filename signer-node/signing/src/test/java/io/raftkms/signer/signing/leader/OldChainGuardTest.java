@@ -9,12 +9,15 @@ import io.raftkms.signer.signing.leader.ScriptedNodes.Answer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key has signed at height 90, and its mark was then lowered to 0. */
 @NullMarked
 class OldChainGuardTest {
     private static final String RESET = "relay:one";
     private static final String FORGOTTEN = "relay:two";
+    private static final String STANDBY = "relay:three";
 
     private ScriptedNodes nodes = lowered((chain, link) -> 1);
 
@@ -75,11 +78,63 @@ class OldChainGuardTest {
         assertThat(signs(631, FORGOTTEN, 5_000)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void standbyAheadOfASlowNodeSignsOnceTheChainHasSettledBelowAMistypedHeight(boolean newLeader) {
+        lowerFrom(26_000, 0);
+        climbTo(OldChainGuard.SETTLED - 2);
+        assertThat(signs(1, STANDBY, OldChainGuard.SETTLED + 30)).isFalse();
+        if (newLeader) {
+            nodes.changeLeader();
+        }
+        assertThat(signs(2, RESET, OldChainGuard.SETTLED)).isTrue();
+
+        assertThat(signs(3, STANDBY, OldChainGuard.SETTLED + 30)).isTrue();
+    }
+
+    @Test
+    void standbySignsWhileTheSettledChainPassesAMistypedHeight() {
+        lowerFrom(300, 0);
+        climbTo(290);
+        nodes.changeLeader();
+
+        assertThat(signs(1, STANDBY, 310)).isTrue();
+    }
+
+    @Test
+    void forgottenNodeFarAboveASettledChainIsStillRefused() {
+        lowerFrom(26_000, 0);
+        climbTo(200);
+
+        assertThat(signs(1, FORGOTTEN, 201 + OldChainGuard.SETTLED)).isFalse();
+        nodes.changeLeader();
+        assertThat(signs(2, FORGOTTEN, 26_001)).isFalse();
+    }
+
+    @Test
+    void guardEndsAtTheSameMarkForEveryLeader() {
+        lowerFrom(26_000_000, 1_000);
+        long end = 1_000 + OldChainGuard.ENDED;
+        assertThat(signs(0, RESET, end - 2)).isTrue();
+        assertThat(signs(0, RESET, end - 1)).isTrue();
+        assertThat(signs(1, STANDBY, end + 500)).isFalse();
+
+        nodes.changeLeader();
+        assertThat(signs(2, RESET, end)).isTrue();
+
+        assertThat(signs(3, STANDBY, end + 500)).isTrue();
+    }
+
     @Test
     void onlyNodeIsNeverRefused() {
         nodes = lowered(DeclaredNodes.NONE);
 
         assertThat(signs(1, RESET, 95)).isTrue();
+    }
+
+    private void lowerFrom(long oldMark, long newMark) {
+        nodes.raiseTo(oldMark);
+        nodes.lowerTo(newMark);
     }
 
     private void climbTo(long height) {

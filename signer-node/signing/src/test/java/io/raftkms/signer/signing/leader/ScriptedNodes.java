@@ -3,6 +3,8 @@ package io.raftkms.signer.signing.leader;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +79,17 @@ final class ScriptedNodes {
                 turns,
                 new Contradictions(declared, (chain, link, at) -> alarms.add(link)),
                 member.scheduler);
+    }
+
+    /** Raises the key's mark, and confirms it. */
+    void raiseTo(long height) {
+        Enrolment.Floor floor = new Enrolment.Floor(HeightRoundStep.endOf(height), Optional.empty());
+        member.cluster.commit(new Command.Raise(member.keyId, floor));
+        member.cluster
+                .ledger()
+                .key(member.keyId)
+                .flatMap(KeyState::awaitsConfirmation)
+                .ifPresent(since -> member.cluster.commit(new Command.Confirm(member.keyId, since, height)));
     }
 
     /** Pauses the key, lowers its mark, forgets its signatures, and resumes it. */
