@@ -13,12 +13,14 @@ import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.home.definitions.DefinitionStatement;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +35,14 @@ import org.slf4j.LoggerFactory;
  * that starts again can take the node back. Its state file shows that even without RPC. Not thread-safe.
  *
  * <p>Only a changed position counts, because an old file can stay above a mark that was lowered. The positions are
- * stored, because tmkms can be the first to start after a reboot.
+ * stored, because tmkms can be the first to start after a reboot. A file can also appear late, with its volume. Its first
+ * position counts only if it is above the position at which the key was taken over.
  */
 @NullMarked
 public final class TmkmsWatch {
     private static final Logger LOG = LoggerFactory.getLogger(TmkmsWatch.class);
+    /** Stands for the position of a file that was missing or empty, followed by the mark at that time. */
+    private static final String NONE_AT = "none at ";
 
     private final ClusterMember member;
     private final Path home;
@@ -94,38 +99,62 @@ public final class TmkmsWatch {
     }
 
     private void check(String chainId, Path file) throws IOException, InterruptedException {
-        List<KeyId> own =
-                keys.get().stream().filter(key -> key.chainId().equals(chainId)).toList();
+        // A defined chain signs with one key. Its other key waits for a rotation, and tmkms never had it.
+        boolean defined = member.ledger().definitions().containsKey(DefinitionStatement.nameOfChain(chainId));
+        List<KeyId> own = keys.get().stream()
+                .filter(key -> key.chainId().equals(chainId))
+                .filter(key -> !defined || member.ledger().key(key).isPresent())
+                .toList();
         if (own.isEmpty() || !own.stream().allMatch(this::isTakenOver)) {
             seen.remove(file.toString());
             return;
         }
         Optional<HeightRoundStep> at = positionIn(file);
         String before = seen.get(file.toString());
-        if (at.isEmpty()
-                || (before != null
-                        && (at.get().height() == 0 || before.equals(at.get().toString())))) {
+        if (at.isEmpty() || at.get().toString().equals(before)) {
+            return;
+        }
+        List<KeyState> states =
+                own.stream().flatMap(key -> member.ledger().key(key).stream()).toList();
+        if (at.get().height() == 0) {
+            HeightRoundStep mark =
+                    Collections.min(states.stream().map(KeyState::mark).toList());
+            seen.putIfAbsent(file.toString(), NONE_AT + mark);
+            return;
+        }
+        if (before == null || states.stream().allMatch(key -> predatesTakeover(key, before, at.get()))) {
+            seen.put(file.toString(), at.get().toString());
             return;
         }
         // A restored copy goes backward. Tmkms does so only on a chain that was reset.
-        boolean restored = Optional.ofNullable(before)
-                .flatMap(PositionText::read)
+        boolean restored = PositionText.read(before)
                 .filter(last -> last.compareTo(at.get()) > 0)
                 .isPresent();
-        if (restored
-                && own.stream()
-                        .allMatch(key -> member.ledger()
-                                .key(key)
-                                .flatMap(KeyState::lowering)
-                                .isEmpty())) {
+        if (restored && states.stream().allMatch(key -> key.lowering().isEmpty())) {
             return;
         }
-        if (before != null) {
-            for (KeyId key : own) {
-                stop(key, file, at.get());
-            }
+        for (KeyId key : own) {
+            stop(key, file, at.get());
         }
         seen.put(file.toString(), at.get().toString());
+    }
+
+    /**
+     * A file that moves from one position to another shows a running tmkms even below the enrolled position, unless it
+     * has become the very file that was imported. A key that has returned was taken over above its enrolled position.
+     */
+    private static boolean predatesTakeover(KeyState key, String before, HeightRoundStep at) {
+        HeightRoundStep enrolled = key.enrolment().mark();
+        if (before.startsWith(NONE_AT)) {
+            HeightRoundStep mark =
+                    PositionText.read(before.substring(NONE_AT.length())).orElse(enrolled);
+            return at.compareTo(enrolled) <= 0 || at.compareTo(mark) <= 0;
+        }
+        // Release 0.4.0 stored height 0 for a missing file.
+        return PositionText.read(before)
+                .filter(last -> last.height() > 0)
+                .map(last -> at.equals(enrolled) && last.compareTo(at) < 0)
+                .orElseGet(() -> at.compareTo(enrolled) <= 0);
     }
 
     /** Tmkms may sign while a key is not enrolled, is sealed, or was imported as paused and has not been resumed. */

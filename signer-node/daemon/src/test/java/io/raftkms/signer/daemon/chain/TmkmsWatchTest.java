@@ -1,23 +1,32 @@
 package io.raftkms.signer.daemon.chain;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.io.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A single member with the real ledger, in the directory of a tmkms that has signed up to height 99. */
 @NullMarked
@@ -103,6 +112,74 @@ class TmkmsWatchTest {
         assertThat(chain.member.submitted).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {99, 110})
+    void fileWhoseVolumeAppearsLateIsNoSignatureUntilItChanges(long enrolled) throws IOException {
+        Files.delete(file());
+        takeOverAt(enrolled);
+        restart();
+
+        tmkmsWrites(99);
+        assertThat(chain.member.submitted).isEmpty();
+
+        tmkmsWrites(100);
+        assertThat(chain.state().pausedForSecondSigner()).isTrue();
+    }
+
+    @Test
+    void lateFileAboveTheTakeoverPausesTheKeyAlthoughTheMarkHasPassedIt() throws IOException {
+        Files.delete(file());
+        takeOverAt(99);
+        chain.member.commit(new Command.Raise(chain.keyId, floor(HeightRoundStep.endOf(120))));
+        restart();
+
+        tmkmsWrites(100);
+
+        assertThat(chain.state().pausedForSecondSigner()).isTrue();
+    }
+
+    @Test
+    void lateFileOfAKeyThatHasReturnedIsNoSignature() throws IOException {
+        takeOverAt(99);
+        chain.member.commit(new Command.Seal(chain.keyId));
+        tmkmsWrites(500);
+        Files.delete(file());
+        chain.member.commit(new Command.Unseal(chain.keyId, floor(HeightRoundStep.endOf(500)), false));
+        watch.check();
+
+        tmkmsWrites(500);
+
+        assertThat(chain.state().sealed()).isFalse();
+        assertThat(chain.member.submitted).isEmpty();
+    }
+
+    @Test
+    void importedFileWhoseVolumeCoversAnOlderCopyIsNoSignature() throws Exception {
+        Files.writeString(file(), stateAt(50));
+        chain.member.commit(new Command.Enrol(
+                chain.keyId, floor(StateFile.parse(stateAt(99).getBytes(UTF_8)).at())));
+        watch.check();
+
+        tmkmsWrites(99);
+
+        assertThat(chain.member.submitted).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99, false", "100, true"})
+    void lateFileIsJudgedAlikeWithTheRecordOfTheLastRelease(long height, boolean pauses) throws IOException {
+        chain.enrolUnconfirmed(99);
+        Files.delete(file());
+        Files.write(
+                home.resolve("tmkms-positions.json"),
+                Json.LENIENT.writeValueAsBytes(Map.of(file().toString(), HeightRoundStep.ZERO.toString())));
+        restart();
+
+        tmkmsWrites(height);
+
+        assertThat(chain.state().pausedForSecondSigner()).isEqualTo(pauses);
+    }
+
     @Test
     void tmkmsMaySignBeforeTheTakeoverAndAfterTheSeal() throws IOException {
         tmkmsWrites(100);
@@ -126,6 +203,10 @@ class TmkmsWatchTest {
         watch.check();
 
         assertThat(chain.member.submitted).isEmpty();
+    }
+
+    private static Enrolment.Floor floor(HeightRoundStep at) {
+        return new Enrolment.Floor(at, Optional.empty());
     }
 
     private void takeOverAt(long height) {
