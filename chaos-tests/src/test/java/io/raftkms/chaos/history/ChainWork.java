@@ -96,10 +96,8 @@ final class ChainWork {
         if (!beginRotation(operator, validator, validator.newKey())) {
             return Result.REFUSED;
         }
-        String cancel = "chain rotate " + validator.id() + " --cancel --yes";
-        Reply checked = operator.change(cancel);
-        boolean unseen = !checked.ok() && checked.text().contains("--ignore-rpc");
-        return Result.of((unseen ? operator.change(cancel + " --ignore-rpc") : checked).required());
+        return Result.of(
+                operator.change("chain rotate " + validator.id() + " --cancel").required());
     }
 
     private static boolean beginRotation(Operator operator, Validator validator, ConsensusKey next) throws Exception {

@@ -16,10 +16,12 @@ import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
@@ -40,6 +42,8 @@ import java.util.Set;
  * @param network the name of any other network; else null, and absent from the JSON. See {@link #namedNetwork}
  * @param addressPrefix the bech32 prefix of consensus addresses; else null, and absent from the JSON
  * @param rpcCa CA certificates in PEM that are also trusted for its RPC addresses; else null, and absent from the JSON
+ * @param cancelled the keys of cancelled rotations, the newest last; absent from the JSON if there is none. A transaction
+ *     can take effect epochs after it was sent, so the cluster still follows the validator set to each of these keys
  */
 public record ChainDefinition(
         String id,
@@ -57,7 +61,8 @@ public record ChainDefinition(
         NextKey next,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
         @JsonInclude(JsonInclude.Include.NON_NULL) String addressPrefix,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcCa) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcCa,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NextKey> cancelled) {
     private static final int MOST_ADDRESSES = 8;
     private static final int LONGEST_ADDRESS = 330;
 
@@ -92,7 +97,7 @@ public record ChainDefinition(
     }
 
     /**
-     * The key of a pending rotation.
+     * The key of a pending or cancelled rotation.
      *
      * @param threshold null for a whole key
      */
@@ -125,9 +130,11 @@ public record ChainDefinition(
             require(Set.copyOf(addresses).size() == addresses.size(), "the same address is given twice");
         }
         requireFitting(key, threshold);
-        if (next != null) {
-            require(!next.publicKey().equals(publicKey), "the new key must be different from the current key");
-            requireFitting(ConsensusPublicKey.ofHex(next.publicKey()), next.threshold());
+        cancelled = cancelled == null ? List.of() : List.copyOf(cancelled);
+        Set<String> keys = new HashSet<>(Set.of(publicKey));
+        for (NextKey other : successors(cancelled, next)) {
+            require(keys.add(other.publicKey()), "the new key must be different from the current key");
+            requireFitting(ConsensusPublicKey.ofHex(other.publicKey()), other.threshold());
         }
         require(maxHeight == null || maxHeight >= 1, "max_height must be at least 1");
         require(
@@ -182,22 +189,69 @@ public record ChainDefinition(
         return new KeyId(id, ConsensusPublicKey.ofHex(publicKey));
     }
 
-    /** The chain as it is once its pending rotation is done; empty if there is none. */
+    /** The keys that can replace the present key: those of the cancelled rotations, and last that of the pending one. */
+    public List<NextKey> successors() {
+        return successors(cancelled, next);
+    }
+
+    private static List<NextKey> successors(List<NextKey> cancelled, NextKey next) {
+        return Stream.concat(cancelled.stream(), Stream.ofNullable(next)).toList();
+    }
+
+    /** The present key and its {@link #successors}. */
+    public List<KeyId> keys() {
+        return Stream.concat(Stream.of(publicKey), successors().stream().map(NextKey::publicKey))
+                .map(hex -> new KeyId(id, ConsensusPublicKey.ofHex(hex)))
+                .toList();
+    }
+
+    /** The last of the {@link #successors}. Members open this key in advance, and switch to it without a missed block. */
+    public Optional<NextKey> expected() {
+        return successors().reversed().stream().findFirst();
+    }
+
+    /**
+     * The chain as it is once it has the {@link #expected} key; empty if there is none. A pending rotation is the newest,
+     * so it supersedes the cancelled ones. A cancelled rotation leaves the others, which may still take effect.
+     */
     public Optional<ChainDefinition> rotated() {
-        return Optional.ofNullable(next)
-                .map(key -> new ChainDraft(this)
+        return expected()
+                .map(key -> new ChainDraft(without(key.publicKey()))
                         .key(key.publicKey(), key.threshold())
-                        .next(null)
+                        .cancelled(next == null ? without(key.publicKey()).cancelled() : List.of())
                         .definition());
+    }
+
+    /** The chain without a pending rotation, and with this successor as the {@link #expected} key. */
+    public ChainDefinition cancelling(NextKey successor) {
+        return new ChainDraft(this)
+                .next(null)
+                .cancelled(successors(without(successor.publicKey()).successors(), successor))
+                .definition();
+    }
+
+    /** The chain without the successor that has this public key, in lower-case hex. */
+    public ChainDefinition without(String successor) {
+        return new ChainDraft(this)
+                .next(next == null || next.publicKey().equals(successor) ? null : next)
+                .cancelled(cancelled.stream()
+                        .filter(key -> !key.publicKey().equals(successor))
+                        .toList())
+                .definition();
     }
 
     /**
      * The chain with the key that signs now. The ledger rotates first, and the definition is replaced a moment later.
      */
     public ChainDefinition inEffect(LedgerState ledger) {
-        return rotated()
-                .filter(after -> ledger.hasRotated(key(), after.key().publicKey()))
-                .orElse(this);
+        for (NextKey successor : successors().reversed()) {
+            if (ledger.hasRotated(key(), ConsensusPublicKey.ofHex(successor.publicKey()))) {
+                return (successor.equals(next) ? this : cancelling(successor))
+                        .rotated()
+                        .orElseThrow();
+            }
+        }
+        return this;
     }
 
     /** The same chain under another id. */

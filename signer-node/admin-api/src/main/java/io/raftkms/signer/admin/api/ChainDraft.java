@@ -26,6 +26,7 @@ public final class ChainDraft {
     private Optional<Boolean> stopOnForeignSignature = Optional.empty();
     private boolean removed;
     private NextKey next;
+    private List<NextKey> cancelled = List.of();
 
     /**
      * A chain without nodes, and with the default of every setting.
@@ -53,6 +54,7 @@ public final class ChainDraft {
         stopOnForeignSignature = origin.namedStop();
         removed = origin.removed();
         next = origin.next();
+        cancelled = origin.cancelled();
     }
 
     public ChainDraft key(String newPublicKey, Integer newThreshold) {
@@ -127,6 +129,11 @@ public final class ChainDraft {
         return this;
     }
 
+    public ChainDraft cancelled(List<NextKey> value) {
+        cancelled = value;
+        return this;
+    }
+
     /** @throws IllegalArgumentException with a sentence for operators, if the settings do not fit together */
     public ChainDefinition definition() {
         return new ChainDefinition(
@@ -145,6 +152,7 @@ public final class ChainDraft {
                 next,
                 network.map(Network::name).orElse(null),
                 addressPrefix,
-                rpcCa);
+                rpcCa,
+                cancelled);
     }
 }

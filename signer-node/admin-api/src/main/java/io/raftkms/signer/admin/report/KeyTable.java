@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -196,13 +197,12 @@ public final class KeyTable {
      * derived from the stored definition instead.
      */
     public ChainDefinition applyTo(ChainDefinition stored) {
-        NextKey next = stored.next();
+        UnaryOperator<NextKey> present =
+                key -> new NextKey(key.publicKey(), threshold(key.publicKey(), key.threshold()));
         return new ChainDraft(stored)
                 .key(stored.publicKey(), threshold(stored.publicKey(), stored.threshold()))
-                .next(
-                        next == null
-                                ? null
-                                : new NextKey(next.publicKey(), threshold(next.publicKey(), next.threshold())))
+                .next(stored.next() == null ? null : present.apply(stored.next()))
+                .cancelled(stored.cancelled().stream().map(present).toList())
                 .definition();
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *     the chain was removed or renamed
  * @param maxHeight the last height that is signed; null for no limit
  * @param active false while the chain is prepared or removed: the relay then dials none of its nodes
- * @param nextKey the key of a pending rotation in lower-case hex; null if there is none
+ * @param nextKey the {@link ChainDefinition#expected} key in lower-case hex; null if there is none
  * @param rpcPorts where the relay may read the RPC of its nodes, also while the chain is prepared
  */
 public record RelayChain(
@@ -48,7 +48,7 @@ public record RelayChain(
                 ports,
                 chain.maxHeight(),
                 active,
-                chain.next() == null ? null : chain.next().publicKey(),
+                chain.expected().map(ChainDefinition.NextKey::publicKey).orElse(null),
                 rpcPorts);
     }
 

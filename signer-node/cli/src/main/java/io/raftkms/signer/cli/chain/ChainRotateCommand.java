@@ -79,14 +79,18 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
 
     @Option(
             names = "--cancel",
-            description = "Cancel a pending key rotation. The command watches four blocks, and refuses if the"
-                    + " chain changes the key. No key file is deleted.")
+            description = "Cancel a pending key rotation. The members keep the new key, and still switch to it if the"
+                    + " chain does.")
     private boolean cancel;
 
     @Option(
-            names = "--ignore-rpc",
-            description =
-                    "With --cancel: do not check the chain. If the transaction was sent, the validator misses every block.")
+            names = "--forget",
+            description = "With --cancel: never switch to the key of any canceled rotation, so that you can delete that"
+                    + " key or use it elsewhere. If its transaction was sent, the validator misses every block.")
+    private boolean forget;
+
+    /** Scripts for 0.4.0 give this option, where {@code --cancel} read the chain. */
+    @Option(names = "--ignore-rpc", hidden = true)
     private boolean ignoreRpc;
 
     /** Null unless the chain still needs the mark of an earlier cluster. */
@@ -109,6 +113,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
         key.checkThreshold();
         require(!whole || key.threshold() == null, "give --whole or --threshold, not both");
         require(!ignoreRpc || cancel, "--ignore-rpc needs --cancel");
+        require(!forget || cancel, "--forget needs --cancel");
         require(!neverSigned || key.isGiven(), "--never-signed needs --key or --public-key");
         require(
                 !cancel || !(key.isGiven() || whole || key.threshold() != null),
@@ -120,8 +125,11 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
         CommandRun run = with(cluster);
         ChainRotation.Request request = new ChainRotation.Request(
                 id, key, whole, new KeyBackup(run, id, backup, passphraseFile, this::requireNoBackup));
+        if (forget) {
+            return ChainRotation.forget(run, request, this::requireNotSent);
+        }
         return cancel
-                ? ChainRotation.cancel(run, request, ignoreRpc, this::requireNotSent)
+                ? ChainRotation.cancel(run, request)
                 : ChainRotation.prepare(run, request, this::requireNeverSigned, next -> nextStep = next);
     }
 
@@ -130,7 +138,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
             new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
                     .require(
                             "not sent",
-                            "Type \"not sent\" if nobody has sent or will send the transaction, to cancel the rotation: ",
+                            "Type \"not sent\" if nobody has sent or will send a transaction with a canceled key, to forget those keys: ",
                             "\"not sent\"");
         }
     }
@@ -186,8 +194,16 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotation.Result> {
                         + ". Do not send a transaction.");
             case ChainRotation.CANCELLED -> {
                 out.println("The rotation of " + id + " to key " + result.address() + (dryRun() ? " would be" : " is")
-                        + " canceled. No key file is deleted.");
-                out.println("If somebody sends the transaction after all, run this immediately:");
+                        + " canceled. The members keep that key, and still switch to it if the chain does.");
+                out.println("Before you delete that key or use it elsewhere, run: "
+                        + Remedy.run("chain rotate")
+                                .with(id, "--cancel", "--forget")
+                                .at(file));
+            }
+            case ChainRotation.FORGOTTEN -> {
+                out.println("The cluster " + (dryRun() ? "would no longer switch " : "no longer switches ") + id
+                        + " to key " + result.address() + ", or to any other canceled key. No key file is deleted.");
+                out.println("To take up that rotation again, run:");
                 out.println("  " + result.undo());
             }
             default -> out.println("No rotation of " + id + " is pending.");

@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -52,6 +55,16 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             addRow(table, "cause", chain.status().cause());
             addRow(table, "to do", chain.status().next());
             addRow(table, "rotates to", chain.status().nextKey());
+        }
+        if (chain.definition() != null) {
+            for (NextKey key : chain.definition().cancelled()) {
+                addRow(
+                        table,
+                        "canceled",
+                        "the rotation to "
+                                + ConsensusAddress.of(ConsensusPublicKey.ofHex(key.publicKey()))
+                                        .hex() + "; the cluster switches to this key if the chain does");
+            }
         }
         addRow(table, "key on", String.join(", ", chain.withKey()));
         result.thresholds().forEach(verdict -> addRow(table, "threshold", verdict));

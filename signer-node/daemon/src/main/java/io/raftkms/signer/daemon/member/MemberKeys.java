@@ -193,7 +193,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         return current().ids();
     }
 
-    /** By chain id, the definitions that have a pending rotation. */
+    /** By chain id, the definitions that have a pending or cancelled rotation. */
     Map<String, ChainDefinition> rotating() {
         LoadedChains now = current();
         return now.nextKeys().keySet().stream().collect(Collectors.toMap(id -> id, now.definitions()::get));

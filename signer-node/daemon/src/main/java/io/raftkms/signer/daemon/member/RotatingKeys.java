@@ -30,8 +30,8 @@ record RotatingKeys(ShownKeys shown, RotationWatch rotations) implements LinkKey
                 keys::rotating,
                 chainId -> readers.ownNodeFirst(chainId, RPC_LIMIT),
                 entries,
-                chainId -> cluster.definitions()
-                        .changeChain(chainId, present -> present.orElseThrow().inEffect(member.ledger())),
+                (chainId, change) ->
+                        cluster.definitions().changeChain(chainId, present -> change.apply(present.orElseThrow())),
                 threads,
                 System::nanoTime);
         PeriodicCheck.start(cluster.checks(), RotationWatch.CHECK_INTERVAL, "the key rotation check", rotations::check);

@@ -167,7 +167,8 @@ final class StoredKeyCommands {
                             Advice.of(
                                     "If you are cleaning up after a conversion, keep the chain: the status warns while a"
                                             + " member has the old form. To delete the key altogether, first remove the"
-                                            + " chain, or cancel its rotation to this key. For a chain in raftkms.toml,"
+                                            + " chain, or cancel its rotation to this key with --cancel --forget."
+                                            + " For a chain in raftkms.toml,"
                                             + " also delete its tables and reload. See: ",
                                     Remedy.local("chain remove").with("--help").asOptional()));
                 });
@@ -176,8 +177,7 @@ final class StoredKeyCommands {
     private Stream<KeyId> definedKeys(Predicate<ChainDefinition> wanted) {
         return cluster.definitions().accepted().chains().values().stream()
                 .filter(wanted)
-                .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
-                .map(ChainDefinition::key);
+                .flatMap(chain -> chain.keys().stream());
     }
 
     /** A member that never had the key of a former chain can delete it too, so that no push brings it. */

@@ -3,7 +3,10 @@ package io.raftkms.signer.daemon.rotation;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
@@ -12,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +40,7 @@ final class PendingRotation {
     private final Supplier<Optional<ChainRpc>> reader;
     private final LongSupplier nanoTime;
     private volatile Optional<Problem> obstacle = Optional.empty();
+    private volatile Optional<ValidatorSet> lastSet = Optional.empty();
 
     /** @param reader empty if the chain has no RPC */
     PendingRotation(KeyId old, KeyId next, Supplier<Optional<ChainRpc>> reader, LongSupplier nanoTime) {
@@ -63,6 +68,7 @@ final class PendingRotation {
         try {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
+            lastSet = Optional.of(set);
             if (set.contains(address(next)) && set.contains(address(old))) {
                 obstacle = problem(
                         "both keys are in the validator set, so another validator may have registered"
@@ -102,6 +108,27 @@ final class PendingRotation {
             }
         }
         return set;
+    }
+
+    /**
+     * The definition, adjusted to a cancelled key that the last read has shown in the validator set. Beside the old key,
+     * that key belongs to another validator, and must never be followed. In place of the old key, it is expected next.
+     */
+    ChainDefinition adjust(ChainDefinition chain) {
+        ValidatorSet set = lastSet.orElse(null);
+        if (set == null || !chain.key().equals(old)) {
+            return chain;
+        }
+        Predicate<NextKey> inSet = key -> set.contains(
+                ConsensusAddress.of(ConsensusPublicKey.ofHex(key.publicKey())).hex());
+        NextKey found = chain.cancelled().stream().filter(inSet).findFirst().orElse(null);
+        if (found == null) {
+            return chain;
+        }
+        if (set.contains(address(old))) {
+            return chain.without(found.publicKey());
+        }
+        return chain.expected().filter(inSet).isPresent() ? chain : chain.cancelling(found);
     }
 
     void refused(String reason) {

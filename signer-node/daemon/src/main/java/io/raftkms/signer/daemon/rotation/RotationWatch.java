@@ -24,10 +24,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node cannot go on while it waits. So after one slow read it no longer waits, until a periodic read is fast again.
  * After the log entry, the chain's definition is replaced by one that names only the new key.
+ *
+ * <p>The newest cancelled rotation is watched like a pending one, but without warnings. If the validator set shows the key
+ * of an earlier cancelled rotation, the definition is changed to expect that key, which costs a few blocks.
  */
 public final class RotationWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -62,7 +66,7 @@ public final class RotationWatch {
     private final Supplier<Map<String, ChainDefinition>> rotating;
     private final Function<String, Optional<ChainRpc>> readers;
     private final RotationEntries entries;
-    private final Consumer<String> redefine;
+    private final BiConsumer<String, UnaryOperator<ChainDefinition>> redefine;
     private final Executor threads;
     private final LongSupplier nanoTime;
     private final Map<String, Watched> watched = new ConcurrentHashMap<>();
@@ -90,9 +94,9 @@ public final class RotationWatch {
     }
 
     /**
-     * @param rotating by chain id, the definitions that have a pending rotation
+     * @param rotating by chain id, the definitions that have an {@link ChainDefinition#expected} key
      * @param readers by chain id; empty if the chain has no RPC
-     * @param redefine replaces the definition of a chain by the one in effect; blocks, and may throw
+     * @param redefine applies a change to the newest definition of a chain; blocks, and may throw
      * @param threads must not make one task wait for another
      */
     public RotationWatch(
@@ -100,7 +104,7 @@ public final class RotationWatch {
             Supplier<Map<String, ChainDefinition>> rotating,
             Function<String, Optional<ChainRpc>> readers,
             RotationEntries entries,
-            Consumer<String> redefine,
+            BiConsumer<String, UnaryOperator<ChainDefinition>> redefine,
             Executor threads,
             LongSupplier nanoTime) {
         this.member = member;
@@ -136,7 +140,7 @@ public final class RotationWatch {
                     Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
                     readInTime.complete(true);
                     state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
-                    redefineIfDone(one);
+                    updateDefinition(one);
                 },
                 () -> {
                     one.reads.release();
@@ -176,12 +180,14 @@ public final class RotationWatch {
             }
             one.wasDue = due.isPresent();
         }
-        redefineIfDone(one);
+        updateDefinition(one);
     }
 
-    /** One problem for each rotation that has something in its way. */
+    /** One problem for each pending rotation that has something in its way. */
     public List<Problem> warnings() {
-        return rotating.get().keySet().stream()
+        return rotating.get().values().stream()
+                .filter(chain -> chain.next() != null)
+                .map(ChainDefinition::id)
                 .sorted()
                 .flatMap(chainId -> find(chainId).stream())
                 .filter(this::signs)
@@ -206,9 +212,12 @@ public final class RotationWatch {
         return RotationState.DONE;
     }
 
-    private void redefineIfDone(Watched one) {
-        if (isDone(one)) {
-            redefine.accept(one.rotation.old().chainId());
+    private void updateDefinition(Watched one) {
+        String chainId = one.rotation.old().chainId();
+        UnaryOperator<ChainDefinition> update = chain -> one.rotation.adjust(chain.inEffect(member.ledger()));
+        ChainDefinition known = rotating.get().get(chainId);
+        if (known != null && !update.apply(known).equals(known)) {
+            redefine.accept(chainId, update);
         }
     }
 

@@ -31,6 +31,7 @@ class SharingNodesTest {
             null,
             null,
             null,
+            null,
             null);
 
     @ParameterizedTest
@@ -61,6 +62,7 @@ class SharingNodesTest {
                 false,
                 false,
                 false,
+                null,
                 null,
                 null,
                 null,

@@ -48,12 +48,20 @@ class RotationWatchTest {
             .definition();
     private static final KeyId OLD = DEFINITION.key();
     private static final KeyId NEW = DEFINITION.rotated().orElseThrow().key();
+    private static final ChainDefinition CANCELLED = DEFINITION.cancelling(DEFINITION.next());
+    private static final ChainDefinition.NextKey LATER = new ChainDefinition.NextKey("33".repeat(32), null);
+    /** Another rotation was begun after the cancellation. */
+    private static final ChainDefinition REPLACED =
+            new ChainDraft(CANCELLED).next(LATER).definition();
 
     private final FakeMember member = new FakeMember();
     private final List<String> redefined = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, ChainDefinition> rotating = new ConcurrentHashMap<>(Map.of(CHAIN, DEFINITION));
     private final List<URI> addresses = new ArrayList<>();
+    /** The result of the last change of the definition. */
+    private volatile ChainDefinition defined = DEFINITION;
+
     private FakeNode node;
     /** Runs its tasks on the caller's thread, so no read is ever late. */
     private RotationWatch watch;
@@ -95,6 +103,77 @@ class RotationWatchTest {
         assertThat(watch.warnings()).isEmpty();
         rotating.clear();
         assertThat(follow()).as("for a relay that asks late").isEqualTo(RotationState.DONE);
+    }
+
+    @Test
+    void followsTheChainToACancelledKeyAtTheSameBlock() {
+        rotating.put(CHAIN, CANCELLED);
+        assertThat(watch.nextKey(CHAIN)).contains(NEW.publicKey());
+        assertThat(follow()).isEqualTo(RotationState.NOT_DUE);
+
+        node.isAt(CHANGE - 1);
+
+        assertThat(follow()).isEqualTo(RotationState.DONE);
+        assertThat(state(NEW).doubt()).isEmpty();
+        assertThat(defined.keys()).containsExactly(NEW);
+    }
+
+    @Test
+    void followsTheChainToAnEarlierCancelledKeyAndKeepsTheLaterOne() {
+        rotating.put(CHAIN, REPLACED);
+        watch.check();
+        assertThat(redefined).isEmpty();
+
+        node.isAt(CHANGE);
+        watch.check();
+        rotating.put(CHAIN, defined);
+
+        assertThat(follow()).isEqualTo(RotationState.DONE);
+        assertThat(defined.key()).isEqualTo(NEW);
+        assertThat(defined.expected()).contains(LATER);
+    }
+
+    @Test
+    void aCompletedRotationEndsTheCancelledOnes() {
+        KeyId later = REPLACED.rotated().orElseThrow().key();
+        rotating.put(CHAIN, REPLACED);
+        node.validatorsFrom(CHANGE, set(later));
+        node.isAt(CHANGE - 1);
+
+        assertThat(watch.follow(later)).isCompletedWithValue(RotationState.DONE);
+
+        assertThat(defined.keys()).containsExactly(later);
+    }
+
+    @Test
+    void theDefinitionFollowsASwitchToACancelledKeyThatHasOvertakenANewRotation() {
+        rotating.put(CHAIN, REPLACED);
+        member.commit(new Command.Rotate(OLD, NEW.publicKey(), false));
+
+        watch.check();
+
+        assertThat(defined.key()).isEqualTo(NEW);
+    }
+
+    @Test
+    void dropsACancelledKeyThatAnotherValidatorUses() {
+        rotating.put(CHAIN, CANCELLED);
+        node.validators(Map.of(PendingRotation.address(OLD), 5L, PendingRotation.address(NEW), 1L));
+
+        watch.check();
+
+        assertThat(defined.keys()).containsExactly(OLD);
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void aCancelledRotationDoesNotWarnAboutRpc() {
+        rotating.put(CHAIN, CANCELLED);
+        node.fail();
+
+        assertThat(follow()).isEqualTo(RotationState.NOT_DUE);
+
+        assertThat(watch.warnings()).isEmpty();
     }
 
     @Test
@@ -265,7 +344,10 @@ class RotationWatchTest {
                 () -> rotating,
                 chainId -> Optional.of(TestRpc.chain(chainId, addresses, Duration.ofMinutes(1))),
                 new RotationEntries(member, nanoTime),
-                redefined::add,
+                (chainId, change) -> {
+                    redefined.add(chainId);
+                    defined = change.apply(rotating.get(chainId));
+                },
                 executor,
                 nanoTime);
     }

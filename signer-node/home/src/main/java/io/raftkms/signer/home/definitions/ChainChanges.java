@@ -82,7 +82,7 @@ public final class ChainChanges {
      * <tr><td>to {@link ChainDefinition#rotated}<td>once the ledger has switched to that key
      * <tr><td>{@code next} is set<td>to a key that no other chain and no mark has; or to the key to which the ledger has
      *     switched already
-     * <tr><td>{@code next} is dropped<td>until the ledger has switched
+     * <tr><td>{@code next} is cancelled or dropped, or {@code cancelled} changes<td>until the ledger has switched
      * <tr><td>only the key's form changes<td>without a pending rotation, if no chain in a member's file has the key
      * <tr><td>{@code next} is replaced, or the chain is removed while it has one<td>never
      * </table>
@@ -106,7 +106,9 @@ public final class ChainChanges {
             return; // A recovery brings a pending rotation along.
         }
         ChainDefinition before = found.get();
-        if (switched && (wanted.removed() || !before.next().equals(wanted.next()))) {
+        boolean sameRotations = Objects.equals(before.next(), wanted.next())
+                && before.cancelled().equals(wanted.cancelled());
+        if (switched && (wanted.removed() || !sameRotations)) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
                     "the cluster has already switched " + before.id() + " to its new key",
@@ -170,9 +172,10 @@ public final class ChainChanges {
             return;
         }
         ConsensusPublicKey key = after.key().publicKey();
+        // The key of the chain's own cancelled rotation can be taken up again.
         Stream<KeyId> defined = all.stream()
-                .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
-                .map(ChainDefinition::key);
+                .map(chain -> chain.equals(before) ? chain.without(after.publicKey()) : chain)
+                .flatMap(chain -> chain.keys().stream());
         Stream.concat(ledger.keys().stream().map(KeyState::key), defined)
                 .filter(used -> used.publicKey().equals(key))
                 .findFirst()

@@ -1,5 +1,7 @@
 package io.raftkms.signer.home.definitions;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +13,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
 import io.raftkms.signer.admin.api.ChainDraft;
@@ -54,6 +57,38 @@ class ChainChangesTest {
                         .network(Optional.of(Network.ofRawBytes()))
                         .definition(),
                 PENDING);
+    }
+
+    @Test
+    void aCancelledRotationBlocksNothingAndCanBeTakenUpAgain() {
+        ChainDefinition cancelled = PENDING.cancelling(PENDING.next());
+        ChainDefinition other = new ChainDraft("c-2", key(4), null).definition();
+        enrol(CHAIN);
+
+        allowed(cancelled, PENDING);
+        allowed(PENDING, cancelled);
+        allowed(rotating(cancelled, 3), cancelled);
+        allowed(cancelled.withRemoved(true), cancelled);
+        allowed(CHAIN, cancelled);
+        refused("former key of c-1", rotating(other, 2), other, rotating(cancelled, 3));
+
+        switchKeys();
+
+        allowed(ROTATED, cancelled);
+        refused("already switched", cancelled, PENDING);
+        refused("already switched", CHAIN, cancelled);
+        refused("already switched", rotating(cancelled, 3), cancelled);
+    }
+
+    @Test
+    void aDefinitionWithoutACancelledKeyStaysReadableForTheLastRelease() {
+        ChainDefinition cancelled = PENDING.cancelling(PENDING.next());
+
+        assertThat(new String(AdminJson.bytes(PENDING), UTF_8)).doesNotContain("cancelled");
+        assertThat(AdminJson.read(AdminJson.bytes(PENDING), ChainDefinition.class))
+                .isEqualTo(PENDING);
+        assertThat(AdminJson.read(AdminJson.bytes(cancelled), ChainDefinition.class))
+                .isEqualTo(cancelled);
     }
 
     @Test

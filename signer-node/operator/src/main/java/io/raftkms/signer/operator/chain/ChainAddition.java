@@ -192,8 +192,9 @@ public record ChainAddition(
         GivenKey given = keyOf(chain);
         opened.add(given);
         if (present != null
-                && present.next() != null
-                && present.next().publicKey().equals(given.publicKey().hex())) {
+                && present.expected()
+                        .map(ChainDefinition.NextKey::publicKey)
+                        .equals(Optional.of(given.publicKey().hex()))) {
             try {
                 return ofNextKey(chain, present, given, known);
             } catch (IllegalArgumentException e) {
@@ -247,9 +248,10 @@ public record ChainAddition(
      */
     private Step ofNextKey(IncomingChain chain, ChainDefinition present, GivenKey given, KnownChains known) {
         ChainDefinition shown = known.keys().applyTo(present);
-        GivenKey next = given.inForm(shown.next().threshold());
+        GivenKey next = given.inForm(shown.expected().orElseThrow().threshold());
         repeated(present.rotated().orElseThrow(), next, known);
-        List<String> notes = new ArrayList<>(List.of("This is the new key of the chain's pending rotation."));
+        List<String> notes = new ArrayList<>(List.of("This is the new key of the chain's "
+                + (present.next() == null ? "canceled" : "pending") + " rotation."));
         return new Step(present, present, added(chain, shown, notes, true, known), next);
     }
 

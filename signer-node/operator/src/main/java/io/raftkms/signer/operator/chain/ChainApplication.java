@@ -129,13 +129,16 @@ public record ChainApplication(CommandRun run, List<ChainDefinition> wanted) {
                 .definition();
     }
 
-    /** The file does not name a pending rotation. A chain with another key is left as it is, and refused later. */
+    /** The file does not name a pending or cancelled rotation. A chain with another key is left as it is, and refused later. */
     private static ChainDefinition keepingRotation(ChainDefinition present, ChainDefinition inFile) {
-        if (present.next() == null || !ChainChanges.hasSameKey(present, inFile)) {
+        if (present.successors().isEmpty() || !ChainChanges.hasSameKey(present, inFile)) {
             return inFile;
         }
         try {
-            return new ChainDraft(inFile).next(present.next()).definition();
+            return new ChainDraft(inFile)
+                    .next(present.next())
+                    .cancelled(present.cancelled())
+                    .definition();
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,

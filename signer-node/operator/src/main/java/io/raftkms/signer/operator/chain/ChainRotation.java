@@ -37,13 +37,14 @@ public final class ChainRotation {
     public static final String PENDING = "pending";
     public static final String SWITCHED = "switched";
     public static final String CANCELLED = "cancelled";
+    public static final String FORGOTTEN = "forgotten";
     private static final String NONE = "none";
 
     /**
      * What {@code --json} prints.
      *
      * @param state {@code pending}; {@code switched} if the cluster already signs with the new key; {@code cancelled};
-     *     {@code none} if there was nothing to cancel; {@code planned} for a dry run that would begin a rotation
+     *     {@code forgotten}; {@code none} if there was nothing to cancel; {@code planned} for a dry run that would begin a rotation
      * @param publicKey the new key in hex; like the next three, null for {@code planned} and {@code none}
      * @param publicKeyJson as the Cosmos SDK's commands take it
      * @param transaction the command that the operator has to run; null unless every holder can use the key
@@ -110,9 +111,18 @@ public final class ChainRotation {
         }
     }
 
-    /** @param confirmNotSent fails unless the operator confirms that nobody will send the transaction */
-    public static Result cancel(CommandRun run, Request request, boolean ignoreRpc, Runnable confirmNotSent) {
-        return new ChainRotation(run, request).cancel(ignoreRpc, confirmNotSent);
+    /** Ends the pending rotation. The members keep its key, and still switch to it if the chain does. */
+    public static Result cancel(CommandRun run, Request request) {
+        return new ChainRotation(run, request).cancel();
+    }
+
+    /**
+     * Ends the pending rotation, and stops following the validator set to the key of any cancelled one.
+     *
+     * @param confirmNotSent fails unless the operator confirms that nobody has sent or will send a transaction
+     */
+    public static Result forget(CommandRun run, Request request, Runnable confirmNotSent) {
+        return new ChainRotation(run, request).forget(confirmNotSent);
     }
 
     private Result prepare(Runnable confirmNeverSigned, Consumer<Remedy> notReturned) {
@@ -142,9 +152,10 @@ public final class ChainRotation {
                 }
                 throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
             }
-            ChainDefinition wanted = Arguments.usage(() -> new ChainDraft(chain)
-                    .next(new NextKey(next.publicKey().hex(), next.threshold()))
-                    .definition());
+            ChainDefinition wanted = Arguments.usage(
+                    () -> new ChainDraft(chain.without(next.publicKey().hex()))
+                            .next(new NextKey(next.publicKey().hex(), next.threshold()))
+                            .definition());
             ChainDefinition after = wanted.rotated().orElseThrow();
             // The switch can overtake a cancellation. The definition then only has to follow the ledger.
             if (signs(ledger, after)) {
@@ -248,21 +259,32 @@ public final class ChainRotation {
         return result(SWITCHED, after, null, null);
     }
 
-    private Result cancel(boolean ignoreRpc, Runnable confirmNotSent) {
+    private Result cancel() {
         if (chain.next() == null) {
-            return new Result(run.dryRun(), id, NONE, null, null, null, null, null, null, null, null);
+            return nothingToCancel();
         }
-        ChainDefinition wanted = new ChainDraft(chain).next(null).definition();
+        return end(CANCELLED, chain.cancelling(chain.next()), () -> {});
+    }
+
+    private Result forget(Runnable confirmNotSent) {
+        if (chain.expected().isEmpty()) {
+            return nothingToCancel();
+        }
+        return end(
+                FORGOTTEN, new ChainDraft(chain).next(null).cancelled(List.of()).definition(), confirmNotSent);
+    }
+
+    private Result nothingToCancel() {
+        return new Result(run.dryRun(), id, NONE, null, null, null, null, null, null, null, null);
+    }
+
+    private Result end(String state, ChainDefinition wanted, Runnable confirm) {
         cluster.check(chain, wanted);
         if (!run.dryRun()) {
-            confirmNotSent.run();
-        }
-        if (!ignoreRpc) {
-            run.say("Checking that " + id + " keeps the present key.");
-            checks.requireNotSwitching(run.environment().clock(), run::say);
+            confirm.run();
         }
         cluster.define(chain, wanted);
-        NextKey next = known.keys().applyTo(chain).next();
+        NextKey next = known.keys().applyTo(chain).expected().orElseThrow();
         String undo = Remedy.run("chain rotate")
                 .with(id, "--public-key", next.publicKey())
                 .withIf(next.threshold() == null, "--whole")
@@ -270,7 +292,7 @@ public final class ChainRotation {
                 .with("--never-signed")
                 .at(known.file())
                 .toString();
-        return result(CANCELLED, chain.rotated().orElseThrow(), null, undo);
+        return result(state, chain.rotated().orElseThrow(), null, undo);
     }
 
     private void requireSigning(List<KeyReport> ledger) {

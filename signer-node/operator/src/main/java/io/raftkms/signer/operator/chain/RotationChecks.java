@@ -39,11 +39,6 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
     /** A new leader needs a moment for its first RPC call, and a member for opening a key. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private static final Duration BLOCK = Duration.ofSeconds(30);
-
-    /** A transaction can miss two blocks, and changes the validator set two blocks after its own. */
-    private static final int BLOCKS_TO_SWITCH = 4;
-
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
     void requireRpc() {
         Advice advice = Advice.of(
@@ -115,51 +110,6 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                     "A rotation needs a key that has never signed. To move a key from another signer, remove the chain,"
                             + " add it with that key, and take it over.");
         });
-    }
-
-    /**
-     * Watches the validator set until a transaction that was already sent would have changed it. Only the present key
-     * in every set shows that the chain has not switched.
-     */
-    void requireNotSwitching(Clock clock, Consumer<String> say) {
-        String present = ConsensusAddress.of(chain.key().publicKey()).hex();
-        String next = ConsensusAddress.of(chain.rotated().orElseThrow().key().publicKey())
-                .hex();
-        ChainReading reading = ChainReading.of(connection, chain.id(), RpcAddresses.NONE, clock, say);
-        try {
-            ValidatorSet set = validatorsFrom(reading, 0);
-            long last = set.height() + BLOCKS_TO_SWITCH;
-            Poller.Wait wait = connection.poller().start(BLOCK);
-            while (set.contains(present) && set.height() < last) {
-                if (!wait.again()) {
-                    throw new IOException("it has made no block for " + BLOCK.toSeconds() + " s");
-                }
-                long before = set.height();
-                set = validatorsFrom(reading, before);
-                wait = set.height() > before ? connection.poller().start(BLOCK) : wait;
-            }
-            if (!set.contains(present) && set.contains(next)) {
-                throw new CommandException(
-                        MessageCode.ROTATION_REFUSED,
-                        "the transaction was sent: " + chain.id() + " has the new key " + next + " at height "
-                                + set.height(),
-                        "Keep the rotation. The cluster switches to the new key by itself.");
-            }
-            if (!set.contains(present)) {
-                throw new IOException("neither key is in its validator set");
-            }
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.ROTATION_REFUSED,
-                    chain.id() + " does not show whether the transaction was sent: " + e.getMessage(),
-                    "Keep the rotation until the chain shows that. If a block explorer shows that your validator keeps the key "
-                            + present + ", add --ignore-rpc.");
-        }
-    }
-
-    private static ValidatorSet validatorsFrom(ChainReading reading, long height) throws IOException {
-        return reading.require(rpc -> Optional.of(rpc.nextValidators(height)))
-                .orElseThrow(() -> new IOException("it has no RPC address"));
     }
 
     /** Ends a dry run as {@link #requireUsableEverywhere} would end the real run. */

@@ -245,14 +245,13 @@ public record ClusterRecovery(
         });
     }
 
-    /** The lost cluster may also have signed with the new key of a rotation that its data shows as pending. */
+    /** The lost cluster may also have signed with the new key of a rotation that its data shows as pending or cancelled. */
     private static List<ChainKey> usedKeys(RecoveryRecord record) {
         return Stream.concat(
                         record.keys().stream().map(key -> new ChainKey(key.chainId(), key.publicKey())),
                         record.definitions().stream()
-                                .filter(chain -> chain.next() != null)
-                                .map(chain ->
-                                        new ChainKey(chain.id(), chain.next().publicKey())))
+                                .flatMap(chain -> chain.successors().stream()
+                                        .map(next -> new ChainKey(chain.id(), next.publicKey()))))
                 .distinct()
                 .toList();
     }

@@ -5,6 +5,7 @@ import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.PublicKeyText;
@@ -19,10 +20,10 @@ import io.raftkms.signer.marks.rpc.FakeNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ChainRotateCommandTest {
     private static final String ROTATE = "chain rotate " + CHAIN + " --yes";
-
-    private long height;
 
     @TempDir
     private Path directory;
@@ -68,8 +67,68 @@ class ChainRotateCommandTest {
     }
 
     @Test
-    void onlyAChainThatKeepsItsKeyLetsARotationBeCancelled() throws Exception {
-        scene = new StatusScene(directory, 3, "").start();
+    void theClusterFollowsTheChainToAKeyWhoseRotationWasCancelledLongAgo() throws Exception {
+        String old = pendingOn(3);
+        KeyId first = next();
+        rpc.fail();
+        works("a", "chain rotate --cancel " + CHAIN);
+        rpc.recover();
+        assertThat(definition().next()).isNull();
+        soon().untilAsserted(() -> assertThat(scene.report("a").chains())
+                .extracting(ChainStatus::nextKey)
+                .containsOnlyNulls());
+        assertThat(works("a", "chain show " + CHAIN).out()).contains(address(first));
+
+        works("a", ROTATE + " --no-backup");
+        KeyId second = next();
+        works("a", ROTATE + " --cancel");
+        for (KeyId kept : List.of(first, second)) {
+            assertThat(on("a", "key delete --dry-run " + address(kept)).err())
+                    .contains(MessageCode.KEY_DELETION_REFUSED.toString());
+        }
+        String leader = scene.report("a").leader();
+        scene.stop(leader);
+        scene.start();
+
+        rpc.validators(Map.of(old, 1L, FakeNode.OTHER, 9L));
+        rpc.validatorsFrom(FakeNode.FIRST + 500, Map.of(address(first), 1L, FakeNode.OTHER, 9L));
+        rpc.isAt(FakeNode.FIRST + 500);
+        soon().until(() -> definition().key().equals(first));
+
+        rpc.validatorsFrom(FakeNode.FIRST + 1000, Map.of(address(second), 1L, FakeNode.OTHER, 9L));
+        rpc.isAt(FakeNode.FIRST + 1000);
+        soon().until(() -> definition().keys().equals(List.of(second)));
+        soon().untilAsserted(() -> assertThat(scene.report("a").keys())
+                .extracting(KeyReport::address)
+                .containsExactly(address(second)));
+    }
+
+    @Test
+    void aCancelledKeyHidesNoTmkmsAndCanBeDeletedOnceItIsForgotten() throws Exception {
+        pendingOn(1);
+        String delete = "key delete --dry-run " + address(next());
+        works("a", ROTATE + " --cancel");
+
+        Path state = scene.configuration("a").home().resolve(CHAIN + "_priv_validator_state.json");
+        AtomicLong height = new AtomicLong();
+        soon().until(() -> {
+            Files.writeString(
+                    state,
+                    "{\"height\":\"%d\",\"round\":\"0\",\"step\":2,\"block_id\":null}"
+                            .formatted(height.incrementAndGet()));
+            return scene.report("a").keys().stream().anyMatch(key -> Boolean.TRUE.equals(key.secondSigner()));
+        });
+
+        refused("a", "chain rotate --cancel --forget " + CHAIN, "--yes");
+        assertThat(on("a", delete).exitCode()).isNotZero();
+        works("a", ROTATE + " --cancel --forget");
+        assertThat(definition().successors()).isEmpty();
+        works("a", delete);
+    }
+
+    /** Returns the address of the present key. */
+    private String pendingOn(int members) throws Exception {
+        scene = new StatusScene(directory, members, "").start();
         works("a", "chain adopt --yes");
         works("a", "chain take-over " + CHAIN + " --new-chain --no-wait");
         String old = address(definition().key());
@@ -77,38 +136,7 @@ class ChainRotateCommandTest {
         rpc.makes(0);
         works("a", "chain set " + CHAIN + " --rpc " + rpc.uri());
         works("a", ROTATE + " --no-backup");
-
-        rpc.fail();
-        refused("a", ROTATE + " --cancel", "RK-2530", "--ignore-rpc");
-        rpc.recover();
-        rpc.validators(Map.of(FakeNode.OTHER, 1L));
-        refused("a", ROTATE + " --cancel", "RK-2530", "neither key");
-        assertThat(definition().next()).isNotNull();
-
-        rpc.validators(Map.of(old, 1L, FakeNode.OTHER, 9L));
-        assertThat(cancelWhileBlocksFollow(FakeNode.FIRST).exitCode()).isZero();
-        assertThat(definition().next()).isNull();
-
-        // The transaction is still on its way, so the first sets that the command reads have the old key.
-        works("a", ROTATE + " --no-backup");
-        String next = address(next());
-        long now = height;
-        rpc.validatorsFrom(now + 5, Map.of(next, 1L, FakeNode.OTHER, 9L));
-        Run tooLate = cancelWhileBlocksFollow(now);
-        assertThat(tooLate.err()).contains("RK-2530", "new key " + next);
-        assertThat(tooLate.exitCode()).isEqualTo(22);
-        soon().until(() -> address(definition().key()).equals(next));
-    }
-
-    private Run cancelWhileBlocksFollow(long newest) {
-        height = newest;
-        CompletableFuture<Run> cancel = CompletableFuture.supplyAsync(
-                () -> on("a", ROTATE + " --cancel"), task -> new Thread(task, "cancel").start());
-        soon().pollInterval(Duration.ofSeconds(1)).until(() -> {
-            rpc.isAt(++height);
-            return cancel.isDone();
-        });
-        return cancel.join();
+        return old;
     }
 
     private void refusedUntilTheChainSignsWithRpc() throws Exception {
@@ -187,8 +215,13 @@ class ChainRotateCommandTest {
     }
 
     private void cancelledAndTakenUpAgain(ChainDefinition pending) {
-        refused("a", "chain rotate --cancel " + CHAIN, "--yes");
-        String undo = works("a", ROTATE + " --cancel --ignore-rpc")
+        works("a", ROTATE + " --cancel --ignore-rpc");
+        works("a", "chain apply before.toml --yes");
+        assertThat(definition().cancelled()).containsExactly(pending.next());
+        works("a", ROTATE + " --never-signed --public-key " + pending.next().publicKey());
+        assertThat(definition()).isEqualTo(pending);
+
+        String undo = works("a", ROTATE + " --cancel --forget")
                 .out()
                 .lines()
                 .filter(line -> line.contains("raftkms chain rotate"))
@@ -204,7 +237,7 @@ class ChainRotateCommandTest {
         scene.works(undo);
 
         assertThat(definition()).isEqualTo(pending);
-        works("a", ROTATE + " --cancel --ignore-rpc");
+        works("a", ROTATE + " --cancel");
     }
 
     private void switched(String old) throws Exception {

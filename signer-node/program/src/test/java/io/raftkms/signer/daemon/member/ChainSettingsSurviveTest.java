@@ -68,7 +68,11 @@ class ChainSettingsSurviveTest {
         assertThat(new ChainDraft(chain).definition()).as("a draft").isEqualTo(chain);
 
         ChainClient cluster = new ChainClient(member, false);
-        ChainDefinition added = new ChainDraft(chain).removed(false).next(null).definition();
+        ChainDefinition added = new ChainDraft(chain)
+                .removed(false)
+                .next(null)
+                .cancelled(List.of())
+                .definition();
         cluster.define(null, added);
         Files.writeString(directory.resolve("chains.toml"), works("chain export"));
         cluster.define(added, chain);
@@ -101,6 +105,7 @@ class ChainSettingsSurviveTest {
             case "rpc" -> List.of("http://127.0.0.1:1");
             case "maxHeight" -> 7L;
             case "next" -> new ChainDefinition.NextKey(newKey(), 2);
+            case "cancelled" -> List.of(new ChainDefinition.NextKey(newKey(), 2));
             case "network" -> "sei";
             case "addressPrefix" -> "junovalcons";
             case "rpcCa" -> Files.readString(scene.configuration("a").home().resolve("tls/ca.pem"));
