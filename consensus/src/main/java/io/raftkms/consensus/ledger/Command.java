@@ -20,6 +20,9 @@ public sealed interface Command {
         return 1;
     }
 
+    /** A command that neither takes a mark from outside nor lets a key sign. All others need a check first. */
+    sealed interface Ungated extends Command {}
+
     /** A command on one key. */
     sealed interface OnKey extends Command {
         KeyId key();
@@ -99,7 +102,7 @@ public sealed interface Command {
     }
 
     /** Withdraws this exact guess. The sender guarantees that the guessed bytes were not signed and never will be. */
-    record Return(KeyId key, io.raftkms.consensus.rule.Guess guess) implements OnKey {
+    record Return(KeyId key, io.raftkms.consensus.rule.Guess guess) implements OnKey, Ungated {
         public Return {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(guess, "guess");
@@ -139,6 +142,11 @@ public sealed interface Command {
             return withoutFile ? KnownVersions.firstWithConfirmations() : versionFor(key, false);
         }
 
+        /** Enrolls a key at the chain's height. Only a confirmation or a late state file lets it sign. */
+        public static Enrol withoutFile(KeyId key, Enrolment.Floor floor) {
+            return new Enrol(key, floor, false, true);
+        }
+
         /** Enrolls a key without pausing it. */
         public Enrol(KeyId key, Enrolment enrolment) {
             this(key, enrolment, false);
@@ -171,6 +179,14 @@ public sealed interface Command {
 
         public Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits) {
             this(key, floor, chainWaits, false);
+        }
+
+        public static Raise fromLateFile(KeyId key, Enrolment.Floor floor) {
+            return new Raise(key, floor, false, true);
+        }
+
+        public static Raise forWaitingChain(KeyId key, Enrolment.Floor floor) {
+            return new Raise(key, floor, true, false);
         }
 
         public Raise(KeyId key, Enrolment.Floor floor) {
@@ -282,7 +298,7 @@ public sealed interface Command {
     }
 
     /** Stops a key from signing here, because another signer takes it over. */
-    record Seal(KeyId key) implements OnKey {
+    record Seal(KeyId key) implements OnKey, Ungated {
         public Seal {
             Objects.requireNonNull(key, "key");
         }
@@ -308,6 +324,10 @@ public sealed interface Command {
             }
         }
 
+        public static Unseal withoutFile(KeyId key, Enrolment.Floor floor) {
+            return new Unseal(key, floor, false, true);
+        }
+
         public Unseal(KeyId key, Enrolment.Floor floor, boolean neverUsedElsewhere) {
             this(key, floor, neverUsedElsewhere, false);
         }
@@ -319,7 +339,7 @@ public sealed interface Command {
     }
 
     /** Stops keys from signing until they are resumed. */
-    record Pause(KeySelection keys, io.raftkms.consensus.rule.Pause pause) implements OnKeys {
+    record Pause(KeySelection keys, io.raftkms.consensus.rule.Pause pause) implements OnKeys, Ungated {
         public Pause {
             Objects.requireNonNull(keys, "keys");
             if (pause.recovery()) {
@@ -346,7 +366,7 @@ public sealed interface Command {
      *
      * @param version a version that this program supports; a member that does not support it exits
      */
-    record FinalizeUpgrade(int version) implements Command {
+    record FinalizeUpgrade(int version) implements Ungated {
         public FinalizeUpgrade {
             Entry.requireKnown(version);
         }

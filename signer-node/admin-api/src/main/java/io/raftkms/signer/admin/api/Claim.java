@@ -37,6 +37,6 @@ public sealed interface Claim {
     /** The mark still holds after a pause. */
     record Resumption() implements Claim {}
 
-    /** The chain is to confirm the mark. */
-    record Confirmation() implements Claim {}
+    /** The mark comes from a lost cluster, or from the key that a rotation replaces. */
+    record Inheritance() implements Claim {}
 }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.api;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.stream.Stream;
  *
  * @param publicKey lower-case hex, null for the only key of the chain
  * @param found in a state file that the member's configuration leads to; null if there is none
- * @param oldKey the key file of Horcrux that the command still sees on its host; null if it sees none
  */
 public record PlanRequest(
         String chainId,
@@ -24,8 +22,7 @@ public record PlanRequest(
         String stage,
         List<String> stated,
         Map<String, Reply> replies,
-        ShownPosition found,
-        String oldKey) {
+        ShownPosition found) {
     /**
      * The nodes that the operator has named.
      *
@@ -49,36 +46,31 @@ public record PlanRequest(
     public static PlanRequest of(String chainId, String publicKey, Wanted wanted, RpcAddresses given) {
         Nodes nodes = new Nodes(
                 given.texts(), Stream.ofNullable(given.authorities().pem()).toList());
-        return new PlanRequest(
-                chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of(), null, null);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of(), null);
     }
 
     public PlanRequest stating(Set<Statement> statements) {
         List<String> all = Stream.concat(
                         stated.stream(), statements.stream().sorted().map(Statement::name))
                 .toList();
-        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies, found, oldKey);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies, found);
     }
 
     public PlanRequest statingIf(boolean given, Statement statement) {
         return given ? stating(Set.of(statement)) : this;
     }
 
-    public PlanRequest finding(Optional<ShownPosition> position, Optional<Path> key) {
-        return new PlanRequest(
-                chainId,
-                publicKey,
-                wanted,
-                nodes,
-                stage,
-                stated,
-                replies,
-                position.orElse(null),
-                key.map(Path::toString).orElse(null));
+    public PlanRequest finding(Optional<ShownPosition> position) {
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, replies, position.orElse(null));
+    }
+
+    /** For the leader, which must judge the key that the plan was about. */
+    public PlanRequest forKey(String hex) {
+        return new PlanRequest(chainId, hex, wanted, nodes, stage, stated, replies, found);
     }
 
     public PlanRequest at(Stage next) {
-        return new PlanRequest(chainId, publicKey, wanted, nodes, next.name(), stated, replies, found, oldKey);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, next.name(), stated, replies, found);
     }
 
     public PlanRequest dryRunIf(boolean dryRun) {
@@ -92,6 +84,6 @@ public record PlanRequest(
     public PlanRequest answering(PlanReport.Question question, String typed) {
         Map<String, Reply> all = new HashMap<>(replies);
         all.put(question.statement(), new Reply(question.height(), typed));
-        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, all, found, oldKey);
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, all, found);
     }
 }

@@ -7,7 +7,5 @@ public enum Stage {
     /** The same, but the operator is asked nothing, and nothing will be submitted. */
     DRY_RUN,
     /** A submission has an unknown outcome, or only its first part was carried out. */
-    REPETITION,
-    /** The leader is about to append the command. It asks nothing, and waits for no block. */
-    SUBMISSION
+    REPETITION
 }

@@ -1,5 +1,10 @@
 package io.raftkms.signer.admin.api;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
 /** Something that only an operator can know or accept. It comes from an option, or from the answer to a question. */
 public enum Statement {
     /** The previous signer of the key is permanently stopped. */
@@ -14,17 +19,25 @@ public enum Statement {
      * operator's height, and signs nothing yet. The reply {@link #LOST} makes this statement, and any other reply declines it.
      */
     NO_STATE_FILE,
-    /** New blocks must be watched first. The reply says that the watch has found no signature of the key. */
+    /** New blocks must be watched before the mark is set. This waives nothing. */
+    WATCH_FIRST,
+
+    /** That watch has found no signature of the key. */
     WATCH_BLOCKS,
+
     /** The chain is at the height that RPC shows. */
     CHAIN_HEIGHT,
     /** The chain is halted and waits for this validator, and the key has not signed there above the mark. */
     CHAIN_WAITS,
-    /**
-     * {@link #CHAIN_WAITS} is only the command's suspicion. The operator has given no such option, and so has stated nothing
-     * about the key's signatures yet.
-     */
-    SUSPECTED_HALT,
+    /** The key has never signed under this chain id. The claim of a new chain makes this statement. */
+    NEW_CHAIN,
+
+    /** The override for missing votes: the key has never signed above the chain's height. The reply is {@link #NEVER}. */
+    NOT_ROLLED_BACK,
+
+    /** The override for cosigners that cannot be checked: Horcrux can never sign with the key again. */
+    IGNORE_HORCRUX,
+
     /**
      * The override for a halted height that nothing can be checked for: the key has never signed there or above. The reply
      * {@link #NEVER} makes this statement, and any other reply declines it. As an option, this is {@link #IGNORE_RPC}.
@@ -36,12 +49,12 @@ public enum Statement {
     IGNORE_RPC,
     /** The override for a {@link ShownPosition}: its file is of another key or chain. */
     IGNORE_HIGHER_STATE,
-    /** The mark may be set even if it keeps the chain halted. */
+    /** The mark may be set although it stops the validator or the chain. The reply is {@link #CONTINUE}. */
     ACCEPT_HALT,
     /** No other signer has used the key since it was sealed. */
     NEVER_USED_ELSEWHERE,
-    /** The key may be sealed, which ends its signing in this cluster. */
-    SEAL;
+    /** Nobody can be asked, so advice must answer each question by an option. This waives nothing. */
+    NO_TERMINAL;
 
     /** What an operator types to confirm that the previous signer is stopped. */
     public static final String STOPPED = "stopped";
@@ -51,4 +64,34 @@ public enum Statement {
 
     /** What an operator types to state {@link #NEVER_SIGNED}. */
     public static final String NEVER = "never";
+
+    /** What an operator types to state {@link #ACCEPT_HALT}. */
+    public static final String CONTINUE = "continue";
+
+    /** Whether this reply to its question makes the statement. The gate itself compares a typed height. */
+    public boolean isMadeBy(String reply) {
+        return switch (this) {
+            case OLD_SIGNER_STOPPED -> reply.equals(STOPPED);
+            case NO_STATE_FILE -> reply.equals(LOST);
+            case NEVER_SIGNED, NOT_ROLLED_BACK -> reply.equals(NEVER);
+            case ACCEPT_HALT -> reply.equals(CONTINUE);
+            case ALREADY_STOPPED, WATCH_BLOCKS, CHAIN_HEIGHT, HALTED_HEIGHT -> true;
+            case WATCH_FIRST,
+                    CHAIN_WAITS,
+                    NEW_CHAIN,
+                    IGNORE_HORCRUX,
+                    IGNORE_RPC,
+                    IGNORE_HIGHER_STATE,
+                    NEVER_USED_ELSEWHERE,
+                    NO_TERMINAL -> false;
+        };
+    }
+
+    /** The options that make those of these statements that are overrides. A new chain has options of its own. */
+    public static List<String> overrideOptions(Set<Statement> stated) {
+        return Stream.of(IGNORE_RPC, IGNORE_HIGHER_STATE, NOT_ROLLED_BACK, IGNORE_HORCRUX)
+                .filter(stated::contains)
+                .map(override -> "--" + override.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .toList();
+    }
 }

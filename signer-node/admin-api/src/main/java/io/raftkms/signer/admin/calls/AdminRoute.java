@@ -69,6 +69,7 @@ import io.raftkms.signer.admin.api.SharesRequest;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SiteRequest;
 import io.raftkms.signer.admin.api.StepDownReport;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.TransferReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.api.UpgradeReport;
@@ -142,24 +143,34 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<Void, LeaderReport> DRILL_LEADER =
             report("/v1/drill/leader", LeaderReport.class, Served.SOCKET);
 
-    /** Changes nothing. The answer names the calls that would carry the intent out. */
+    /** Changes nothing. The answer says whether the intent can be submitted. */
     public static final AdminRoute<PlanRequest, PlanReport> PLAN =
-            command("/v1/state/plan", PlanRequest.class, PlanReport.class, ForwardedBy.NOBODY);
+            command("/v1/marks/plan", PlanRequest.class, PlanReport.class, ForwardedBy.NOBODY);
+
+    /** An intent that lifts a seal is taken only over the leader's own socket. */
+    public static final AdminRoute<SubmitRequest, EnrolmentReport> SUBMIT =
+            keyCommand("/v1/marks/submit", SubmitRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    /** As {@link #SUBMIT}, for an intent that only raises a mark. */
+    public static final AdminRoute<SubmitRequest, EnrolmentReport> SUBMIT_RAISE =
+            command("/v1/marks/raise", SubmitRequest.class, EnrolmentReport.class, ForwardedBy.ANY_MEMBER);
 
     /** No mark of the key starts below this position from now on. */
     public static final AdminRoute<ShownPosition.OfKey, ShownPosition.OfKey> SHOW_POSITION =
             command("/v1/state/shown", ShownPosition.OfKey.class, ShownPosition.OfKey.class, ForwardedBy.NOBODY);
 
+    /** Only for members of 0.4.0. */
     public static final AdminRoute<EnrolRequest, EnrolmentReport> INIT =
             keyCommand("/v1/state/init", EnrolRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
 
-    /** An import for a sealed key is taken only over the leader's own socket. */
+    /** Only for members of 0.4.0. */
     public static final AdminRoute<ImportRequest, EnrolmentReport> IMPORT =
             keyCommand("/v1/state/import", ImportRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
 
     public static final AdminRoute<ConfirmRequest, ConfirmReport> CONFIRM =
             keyCommand("/v1/state/confirm", ConfirmRequest.class, ConfirmReport.class, ForwardedBy.VOTERS_WITH_KEYS);
 
+    /** Only for members of 0.4.0. */
     public static final AdminRoute<RaiseRequest, MarkReport> RAISE =
             command("/v1/state/raise", RaiseRequest.class, MarkReport.class, ForwardedBy.ANY_MEMBER);
 
@@ -308,6 +319,8 @@ public record AdminRoute<Q, R>(
             PROCESS,
             DRILL_LEADER,
             PLAN,
+            SUBMIT,
+            SUBMIT_RAISE,
             SHOW_POSITION,
             INIT,
             IMPORT,

@@ -6,7 +6,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.ChangingCommand;
-import io.raftkms.signer.cli.options.HigherStateOption;
+import io.raftkms.signer.cli.options.OldSignerOverrides;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.chain.ChainClient;
@@ -17,6 +17,7 @@ import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,9 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
     private ChainWaitsOptions chainWaits;
 
     @Mixin
+    private OldSignerOverrides overrides;
+
+    @Mixin
     private WatchOption watch;
 
     @Option(
@@ -135,11 +139,14 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
 
     private TakeOverOptions options() {
         Set<Statement> stated = chainWaits.statements();
+        stated.addAll(overrides.statements());
+        Set<Statement> kept = EnumSet.complementOf(EnumSet.of(Statement.IGNORE_RPC));
+        kept.retainAll(stated);
         if (oldSignerStopped) {
             stated.add(Statement.OLD_SIGNER_STOPPED);
         }
         if (watch.watches()) {
-            stated.add(Statement.WATCH_BLOCKS);
+            stated.add(Statement.WATCH_FIRST);
         }
         return new TakeOverOptions(
                 PublicKeyArgument.toChoose(command, publicKey),
@@ -152,7 +159,7 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
                         .with(id)
                         .withIf(publicKey != null, "--public-key", publicKey)
                         .withIf(noWait, "--no-wait")
-                        .withIf(chainWaits.ignoresHigherState(), HigherStateOption.NAME)
+                        .with(Statement.overrideOptions(kept))
                         .with(watch.words()),
                 watch::watch);
     }

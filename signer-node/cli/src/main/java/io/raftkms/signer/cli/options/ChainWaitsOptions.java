@@ -3,7 +3,6 @@ package io.raftkms.signer.cli.options;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
-import java.util.EnumSet;
 import java.util.Set;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,21 +26,8 @@ public final class ChainWaitsOptions {
                     + " --chain-waits, this needs --height, or a state file that has the key's last vote.")
     private boolean yes;
 
-    @Option(
-            names = "--ignore-rpc",
-            description = "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
-                    + " validator. Use this option only if the chain has no RPC, or a node is stuck, is lost for good, does not serve"
-                    + " /consensus_state, or is cut off from the other validators. The validator can double-sign if the key has"
-                    + " ever signed at that height or above under this chain id. A vote that a node does show still counts."
-                    + " With `state raise` alone: accept a mark far above the chain.")
-    private boolean ignoreRpc;
-
     @Mixin
-    private HigherStateOption higherState = new HigherStateOption();
-
-    public boolean ignoresHigherState() {
-        return higherState.given();
-    }
+    private OverrideOptions overrides = new OverrideOptions();
 
     public boolean given() {
         return chainWaits;
@@ -50,8 +36,7 @@ public final class ChainWaitsOptions {
     /** Adds the same options to a command. */
     public Remedy addTo(Remedy command) {
         return command.withIf(chainWaits, "--chain-waits")
-                .withIf(ignoreRpc, "--ignore-rpc")
-                .withIf(higherState.given(), HigherStateOption.NAME)
+                .with(Statement.overrideOptions(overrides.statements()))
                 .withIf(yes, "--yes");
     }
 
@@ -62,15 +47,9 @@ public final class ChainWaitsOptions {
 
     /** What these options state. */
     public Set<Statement> statements() {
-        Set<Statement> stated = EnumSet.noneOf(Statement.class);
+        Set<Statement> stated = overrides.statements();
         if (chainWaits) {
             stated.add(Statement.CHAIN_WAITS);
-        }
-        if (ignoreRpc) {
-            stated.add(Statement.IGNORE_RPC);
-        }
-        if (higherState.given()) {
-            stated.add(Statement.IGNORE_HIGHER_STATE);
         }
         if (yes) {
             stated.addAll(Set.of(Statement.CHAIN_HEIGHT, Statement.HALTED_HEIGHT));

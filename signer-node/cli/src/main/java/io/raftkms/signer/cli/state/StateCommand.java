@@ -7,13 +7,11 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.Claim;
-import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.MarkReport;
-import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
@@ -21,8 +19,9 @@ import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.options.HigherStateOption;
 import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.cli.options.OldSignerOverrides;
+import io.raftkms.signer.cli.options.OverrideOptions;
 import io.raftkms.signer.cli.options.PositionOption;
 import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
@@ -38,6 +37,7 @@ import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -109,7 +109,10 @@ public final class StateCommand extends CommandGroup {
         private KeyOption key;
 
         @Mixin
-        private HigherStateOption higherState;
+        private OverrideOptions overrides;
+
+        @Mixin
+        private OldSignerOverrides oldSigner;
 
         /** Not marked as required, since picocli's own message for a missing choice does not help. */
         @ArgGroup
@@ -184,24 +187,14 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected EnrolmentReport ask(MemberConnection connection) {
-            EnrolRequest given = request();
-            Enrolment first = Arguments.usage(() -> start.newChain != null
-                    ? new Enrolment.NewChain(given.initialHeight())
-                    : new Enrolment.Floor(
-                            Arguments.position(given.height(), given.round(), given.step()), Optional.empty()));
-            Wanted wanted = Wanted.of(new Claim.FirstMark(first));
-            Remedy same = Remedy.run("state init")
-                    .with(key.words())
-                    .withIf(start.newChain != null, "--new-chain", "--initial-height", given.initialHeight())
-                    .withIf(given.height() != null, "--height", given.height())
-                    .withIf(given.round() != null, "--round", given.round(), "--step", given.step())
-                    .withIf(higherState.given(), HigherStateOption.NAME);
+            Set<Statement> stated = overrides.statements();
+            stated.addAll(oldSigner.statements());
+            Wanted wanted = Wanted.of(new Claim.FirstMark(Arguments.usage(this::enrolment)));
+            Remedy same = Remedy.run("state init").with(key.words(), words(), Statement.overrideOptions(stated));
             return new MarkChange(environment, connection, same, this::say)
                     .besideTmkms()
-                    .runOrSend(
-                            PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE)
-                                    .statingIf(higherState.given(), Statement.IGNORE_HIGHER_STATE),
-                            new PlanReport.Call(given, null, null));
+                    .runOrSend(PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE)
+                            .stating(stated));
         }
 
         @Override
@@ -209,15 +202,21 @@ public final class StateCommand extends CommandGroup {
             StateCommand.print(report, out);
         }
 
-        private EnrolRequest request() {
+        private Enrolment enrolment() {
+            Floor floor = start.floor;
+            return start.newChain != null
+                    ? new Enrolment.NewChain(start.newChain.initialHeight)
+                    : new Enrolment.Floor(Arguments.position(floor.height, floor.round, floor.step), Optional.empty());
+        }
+
+        private List<Object> words() {
+            Floor floor = start.floor;
             if (start.newChain != null) {
-                return EnrolRequest.newChain(key.chainId(), key.publicKey(), start.newChain.initialHeight);
+                return List.of("--new-chain", "--initial-height", start.newChain.initialHeight);
             }
-            require(
-                    (start.floor.round == null) == (start.floor.step == null),
-                    "--round and --step must be used together");
-            return new EnrolRequest(
-                    key.chainId(), key.publicKey(), null, start.floor.height, start.floor.round, start.floor.step);
+            return floor.round == null
+                    ? List.of("--height", floor.height)
+                    : List.of("--height", floor.height, "--round", floor.round, "--step", floor.step);
         }
     }
 

@@ -12,6 +12,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.cli.options.OldSignerOverrides;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -78,6 +79,9 @@ final class StateImportCommand extends BaseCommand {
     private ChainWaitsOptions chainWaits;
 
     @Mixin
+    private OldSignerOverrides overrides;
+
+    @Mixin
     private WatchOption watch;
 
     @Parameters(
@@ -126,7 +130,8 @@ final class StateImportCommand extends BaseCommand {
                 PlanRequest.of(key.chainId(), key.publicKey(), Wanted.of(importing.claim(raise)), watch.addresses())
                         .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
                         .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
-                        .statingIf(watch.watches(), Statement.WATCH_BLOCKS));
+                        .statingIf(watch.watches(), Statement.WATCH_FIRST)
+                        .stating(overrides.statements()));
     }
 
     /** Contains whole paths: with a name alone, the operator could import an older copy from another directory. */
@@ -137,6 +142,6 @@ final class StateImportCommand extends BaseCommand {
                         .withIf(raise, "--raise")
                         .withIf(neverUsedElsewhere, "--never-used-elsewhere"))
                 .withIf(oldSignerStopped, "--old-signer-stopped")
-                .with(watch.words(), files);
+                .with(Statement.overrideOptions(overrides.statements()), watch.words(), files);
     }
 }

@@ -5,9 +5,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.MarkReport;
-import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
-import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -115,8 +113,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
         if (chainWaits.given() || !rpc.isEmpty()) {
             return change.run(request).asRaise();
         }
-        RaiseRequest plain = RaiseRequest.of(key.chainId(), key.publicKey(), at.orElseThrow(), false);
-        return change.runOrSend(request, new PlanReport.Call(null, null, plain)).asRaise();
+        return change.runOrSend(request).asRaise();
     }
 
     private HeightRoundStep position() {

@@ -20,6 +20,7 @@ import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ public final class AdminRoutes {
     static final int UNAVAILABLE = 503;
     /** A state file has a few hundred bytes; base64 and JSON make it longer. */
     static final long MAX_BODY = 256 * 1024;
-    /** Under this name, the route of a command has its {@link AdminCommand}. */
+    /** Under this name, the route of a command has its {@link AdminCommand} for a call of another member. */
     static final String COMMAND = "command";
 
     /** Under this name, a router says where it is served. */
@@ -134,10 +135,17 @@ public final class AdminRoutes {
     }
 
     static <Q, R> void post(Router router, AdminRoute<Q, R> route, Function<Q, CompletableFuture<R>> command) {
-        AdminCommand<Q> whole = new AdminCommand<>(route.path(), route.request(), command);
+        postTellingForwarded(router, route, (request, forwarded) -> command.apply(request));
+    }
+
+    /** As {@code post}, for a command that must know whether another member has passed the call on. */
+    static <Q, R> void postTellingForwarded(
+            Router router, AdminRoute<Q, R> route, BiFunction<Q, Boolean, ? extends CompletableFuture<R>> command) {
+        AdminCommand<Q> local = new AdminCommand<>(route.path(), route.request(), body -> command.apply(body, false));
         router.post(pathOn(router, route))
-                .putMetadata(COMMAND, whole)
-                .handler(context -> send(context, whole.call(body(context))));
+                .putMetadata(
+                        COMMAND, new AdminCommand<>(route.path(), route.request(), body -> command.apply(body, true)))
+                .handler(context -> send(context, local.call(body(context))));
     }
 
     /** @throws IllegalStateException if the router is that of the HTTP port, and the table keeps the route off it */

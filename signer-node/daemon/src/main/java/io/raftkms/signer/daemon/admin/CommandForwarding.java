@@ -3,8 +3,11 @@ package io.raftkms.signer.daemon.admin;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.peer.UnknownCallException;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.ForwardedBy;
@@ -18,6 +21,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -67,6 +71,27 @@ public final class CommandForwarding implements RouteGroup {
                 .ask(member, leader.get(), command, LIMIT)
                 .exceptionally(failure -> lost(leader.get(), failure))
                 .thenAccept(reply -> loop.runOnContext(ignored -> answer(context, reply)));
+    }
+
+    /** Passes a call of this member's own on to the leader. Fails with {@link CommandException}. */
+    static <Q, R> CompletableFuture<R> ask(
+            ClusterMember member, MemberId other, AdminRoute<Q, R> route, Q request, Duration limit) {
+        String leader = other.name();
+        return PeerCalls.COMMAND
+                .ask(member, other, new ForwardedCommand(route.path(), AdminJson.bytes(request)), limit)
+                .handle((reply, failure) -> {
+                    if (failure != null) {
+                        throw new CommandException(
+                                MessageCode.OUTCOME_UNKNOWN, "the leader, " + leader + ", did not answer", failure);
+                    }
+                    if (reply.status() == AdminReply.NOT_TAKEN.status()) {
+                        throw new CommandException(MessageCode.NOT_THE_LEADER, leader);
+                    }
+                    if (reply.status() != AdminReply.OK) {
+                        throw AdminJson.read(reply.body(), FailureReport.class).toException();
+                    }
+                    return AdminJson.read(reply.body(), route.reply());
+                });
     }
 
     private Optional<MemberId> otherLeader() {

@@ -4,14 +4,16 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ConfirmReport;
 import io.raftkms.signer.admin.api.ConfirmRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
+import io.raftkms.signer.marks.plan.ConfirmationRule;
 import io.raftkms.signer.marks.plan.Plan;
-import io.raftkms.signer.marks.plan.Planned;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,18 +70,19 @@ public final class ConfirmCommands implements RouteGroup {
     }
 
     private ConfirmReport report(KeyId key) {
-        Planned planned = ledger.planning().confirmation(key);
+        Optional<KeyState> state = member.ledger().key(key);
+        Plan plan = ConfirmationRule.plan(key, state);
         Optional<String> progress = confirmations.progress(key);
-        if (planned.plan() instanceof Plan.Refuse refuse) {
+        if (plan instanceof Plan.Refuse refuse) {
             // After an alarm, the progress says what has paused the key.
             throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
                     .orElseGet(refuse::toException);
         }
-        boolean confirmed = planned.plan() instanceof Plan.Done;
+        boolean confirmed = plan instanceof Plan.Done;
         return new ConfirmReport(
                 key.chainId(),
                 key.publicKey().hex(),
-                planned.result().orElseThrow().mark(),
+                LedgerReport.Mark.of(state.orElseThrow().mark()),
                 confirmed,
                 confirmed ? null : progress.orElse("the leader has changed"));
     }

@@ -8,18 +8,13 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ExitReport;
 import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.admin.api.ExportRequest;
-import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.SealRequest;
-import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.daemon.calls.PeerCalls;
-import io.raftkms.signer.daemon.calls.PeerCalls.ForwardedCommand;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.FinalState;
@@ -213,21 +208,6 @@ public final class ExitCommands implements RouteGroup {
         if (other.isEmpty()) {
             return here.apply(request);
         }
-        String leader = other.get().name();
-        return PeerCalls.COMMAND
-                .ask(member, other.get(), new ForwardedCommand(route.path(), AdminJson.bytes(request)), LEADER_LIMIT)
-                .handle((reply, failure) -> {
-                    if (failure != null) {
-                        throw new CommandException(
-                                MessageCode.OUTCOME_UNKNOWN, "the leader, " + leader + ", did not answer", failure);
-                    }
-                    if (reply.status() == AdminReply.NOT_TAKEN.status()) {
-                        throw new CommandException(MessageCode.NOT_THE_LEADER, leader);
-                    }
-                    if (reply.status() != AdminReply.OK) {
-                        throw AdminJson.read(reply.body(), FailureReport.class).toException();
-                    }
-                    return AdminJson.read(reply.body(), route.reply());
-                });
+        return CommandForwarding.ask(member, other.get(), route, request, LEADER_LIMIT);
     }
 }

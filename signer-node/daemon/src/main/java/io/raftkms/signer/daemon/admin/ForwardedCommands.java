@@ -3,9 +3,7 @@ package io.raftkms.signer.daemon.admin;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.calls.AdminReply;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.admin.AdminRoutes.AdminCommand;
 import io.raftkms.signer.daemon.calls.PeerCalls.ForwardedCommand;
 import io.raftkms.signer.signing.peer.PeerService;
@@ -31,19 +29,16 @@ public final class ForwardedCommands implements PeerService<ForwardedCommand, Ad
 
     private final ClusterMember member;
     private final Router router;
-    private final AdminCommand<ImportRequest> importing;
+
     private final BiConsumer<MemberId, String> audit;
 
     /**
      * @param router has the routes of the socket
      * @param audit is told which member a command came from, and its path, before it is carried out
      */
-    public ForwardedCommands(
-            ClusterMember member, LedgerCommands ledger, Router router, BiConsumer<MemberId, String> audit) {
+    public ForwardedCommands(ClusterMember member, Router router, BiConsumer<MemberId, String> audit) {
         this.member = member;
         this.router = router;
-        this.importing =
-                new AdminCommand<>(AdminRoute.IMPORT.path(), AdminRoute.IMPORT.request(), ledger::importUnlessSealed);
         this.audit = audit;
     }
 
@@ -55,9 +50,7 @@ public final class ForwardedCommands implements PeerService<ForwardedCommand, Ad
     }
 
     private Optional<AdminCommand<?>> command(String path) {
-        if (path.equals(importing.path())) {
-            return Optional.of(importing);
-        }
+
         for (Route route : router.getRoutes()) {
             if (route.metadata().get(AdminRoutes.COMMAND) instanceof AdminCommand<?> command
                     && command.path().equals(path)) {

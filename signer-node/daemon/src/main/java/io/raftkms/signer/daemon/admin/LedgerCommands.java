@@ -9,40 +9,37 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.Claim;
-import io.raftkms.signer.admin.api.EnrolRequest;
-import io.raftkms.signer.admin.api.EnrolmentReport;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
-import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
-import io.raftkms.signer.admin.api.SignerFile;
-import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.AskedHeight;
 import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.origin.LostLinks;
+import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.LoweringRisk;
-import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
-import io.raftkms.signer.marks.plan.Planner;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import io.raftkms.signer.marks.plan.Rehearsal;
 import io.vertx.ext.web.Router;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -52,7 +49,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The commands that enrol keys and change how they sign. The {@link Planner} decides whether a mark is safe.
+ * The commands that lower marks and pause keys, and the way of all admin commands into the log. Whatever lets a key sign
+ * must have passed the {@link Gate}; only a lowering has its own dialog and checks.
  *
  * They run on the leader; on another member they fail and name the leader. Most calls never get there, because
  * {@link CommandForwarding} passes them on first. Every command fails with {@link CommandException}.
@@ -62,16 +60,16 @@ public final class LedgerCommands implements RouteGroup {
     private final ClusterView view;
     private final Supplier<List<KeyId>> configuredKeys;
     private final Planning planning;
-    private final BiConsumer<KeyId, String> wordAudit;
+    private final BiConsumer<KeyId, Gate.Cleared> audit;
 
-    /** @param wordAudit records what was not checked before a key signs on an override */
+    /** @param audit records the operator's statements, before the commands that rest on them */
     public LedgerCommands(
             ClusterMember member,
             ClusterView view,
             Supplier<List<KeyId>> configuredKeys,
             Planning planning,
-            BiConsumer<KeyId, String> wordAudit) {
-        this.wordAudit = wordAudit;
+            BiConsumer<KeyId, Gate.Cleared> audit) {
+        this.audit = audit;
         this.planning = planning;
         this.member = member;
         this.view = view;
@@ -80,76 +78,10 @@ public final class LedgerCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, AdminRoute.INIT, this::enrol);
-        AdminRoutes.post(router, AdminRoute.IMPORT, this::importState);
-        AdminRoutes.post(router, AdminRoute.RAISE, this::raise);
         AdminRoutes.post(router, AdminRoute.LOWER, this::lower);
         AdminRoutes.post(router, AdminRoute.CHECK_LOWER, this::checkLower);
         AdminRoutes.post(router, AdminRoute.PAUSE, this::pause);
         AdminRoutes.post(router, AdminRoute.RESUME, this::resume);
-    }
-
-    public CompletableFuture<EnrolmentReport> enrol(EnrolRequest request) {
-        KeyId key = key(request.chainId(), request.publicKey());
-        Enrolment enrolment = Arguments.usage(() -> enrolmentOf(request));
-        return carryOut(
-                Intent.of(key, new Claim.FirstMark(enrolment)), false, MessageCode.ENROLMENT_REFUSED, Optional.empty());
-    }
-
-    private static Enrolment enrolmentOf(EnrolRequest request) {
-        if (request.initialHeight() != null) {
-            if (request.height() != null || request.round() != null || request.step() != null) {
-                throw new IllegalArgumentException(
-                        "a new chain has no signed height: use either --new-chain or --height, not both");
-            }
-            return new Enrolment.NewChain(request.initialHeight());
-        }
-        if (request.height() == null) {
-            throw new IllegalArgumentException("either --new-chain or --height is required");
-        }
-        return floor(request.height(), request.round(), request.step());
-    }
-
-    /**
-     * Imports another signer's state file. A new key is enrolled; an enrolled key is raised, if the request asks for that;
-     * a sealed key is unsealed. Without a file, the chain's height takes its place, and only RPC can confirm the mark.
-     */
-    public CompletableFuture<EnrolmentReport> importState(ImportRequest request) {
-        return importState(request, true);
-    }
-
-    /** As {@link #importState}, but {@code NOT_THE_LEADER} if the key is sealed: only this member's socket opens it. */
-    CompletableFuture<EnrolmentReport> importUnlessSealed(ImportRequest request) {
-        return importState(request, false);
-    }
-
-    private CompletableFuture<EnrolmentReport> importState(ImportRequest request, boolean mayUnseal) {
-        KeyId key = key(request.chainId(), request.publicKey());
-        if (request.file() == null && request.chainHeight() == null) {
-            throw new CommandException(MessageCode.USAGE, "no state file was given");
-        }
-        Claim claim = request.file() == null
-                ? new Claim.ChainHeight(Optional.of(request.chainHeight()))
-                : new Claim.FromFiles(List.of(new SignerFile("", request.file())), request.raise());
-        Intent intent = Intent.of(key, claim)
-                .statingIf(request.neverUsedElsewhere(), Statement.NEVER_USED_ELSEWHERE)
-                .statingIf(request.nodeConfirms(), Statement.NO_STATE_FILE);
-        return request.dryRun()
-                ? submission(intent, false)
-                        .thenApply(planned -> planned.result()
-                                .orElseThrow()
-                                .with(planned.unchecked())
-                                .notDone())
-                : carryOut(intent, !mayUnseal, MessageCode.IMPORT_REFUSED, Optional.empty());
-    }
-
-    public CompletableFuture<MarkReport> raise(RaiseRequest request) {
-        KeyId key = key(request.chainId(), request.publicKey());
-        Claim claim = new Claim.HigherMark(Optional.of(
-                Arguments.usage(() -> Arguments.position(request.height(), request.round(), request.step()))));
-        Intent intent = request.chainWaits() ? Intent.of(key, claim, Statement.CHAIN_WAITS) : Intent.of(key, claim);
-        return carryOut(intent, false, MessageCode.RAISE_REFUSED, Optional.ofNullable(request.operatorsWord()))
-                .thenApply(EnrolmentReport::asRaise);
     }
 
     public CompletableFuture<MarkReport> lower(LowerRequest request) {
@@ -159,7 +91,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         Command.Lower command = lowering(key, request, request.reason());
         requireLeader();
-        return checkNodes(command).thenCompose(checked -> submit(command)).thenApply(answer -> lowered(key, answer));
+        return checkNodes(command).thenCompose(checked -> append(command)).thenApply(answer -> lowered(key, answer));
     }
 
     /**
@@ -220,7 +152,7 @@ public final class LedgerCommands implements RouteGroup {
                 .thenApply(answer -> pauses(answer, Optional.empty()));
     }
 
-    /** Ends pauses, unless the planner refuses one of the keys. A resumption of all chains leaves a recovery's pauses alone. */
+    /** Ends pauses, unless the gate refuses one of the keys. A resumption of all chains leaves a recovery's pauses alone. */
     public CompletableFuture<PauseReport> resume(ResumeRequest request) {
         KeySelection selection = selection(request.chainId(), request.publicKey());
         requireLeader();
@@ -230,19 +162,40 @@ public final class LedgerCommands implements RouteGroup {
         List<KeyState> others =
                 selected.stream().filter(state -> !state.pausedForRecovery()).toList();
         boolean partly = request.chainId() == null && !others.isEmpty() && others.size() < selected.size();
-        CompletableFuture<Optional<String>> unchecked = CompletableFuture.completedFuture(Optional.empty());
-        for (KeyState state : partly ? others : selected) {
-            unchecked = unchecked.thenCombine(
-                    submission(Intent.of(state.key(), new Claim.Resumption()), false),
-                    (note, planned) -> note.or(planned::unchecked));
+        if (selected.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.PAUSE_REFUSED,
+                    Rehearsal.refusal(rehearse(new Command.Pause(selection, new Pause(OptionalLong.empty()))))
+                            .orElseThrow());
         }
-        return unchecked.thenCompose(
-                note -> (partly ? submitForEach(others, Command.Resume::new) : submit(new Command.Resume(selection)))
-                        .thenApply(answer -> pauses(answer, note)));
+        Map<KeyId, CompletableFuture<Planned>> plans = new LinkedHashMap<>();
+        (partly ? others : selected)
+                .forEach(state -> plans.put(
+                        state.key(),
+                        planning.plan(
+                                Intent.of(state.key(), new Claim.Resumption()), facts(state.key(), Optional.empty()))));
+        return CompletableFuture.allOf(plans.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(all -> {
+                    Map<KeyId, Gate.Cleared> cleared = new LinkedHashMap<>();
+                    plans.forEach((key, plan) -> cleared.put(
+                            key, plan.join().unattended().requireCleared().orElseThrow()));
+                    Optional<String> unread = plans.values().stream()
+                            .flatMap(plan -> plan.join().unchecked().stream())
+                            .findFirst();
+                    return CompletableFuture.allOf(cleared.entrySet().stream()
+                                    .map(each -> submit(each.getKey(), each.getValue()))
+                                    .toArray(CompletableFuture<?>[]::new))
+                            .thenApply(done -> pauses(
+                                    new Answer.Pauses(member.ledger().keys().stream()
+                                            .filter(state -> selection.includes(state.key()))
+                                            .toList()),
+                                    unread));
+                });
     }
 
     /** The answer lists all keys, so that it shows which are still paused. */
-    private CompletableFuture<Answer> submitForEach(List<KeyState> keys, Function<KeySelection, Command> command) {
+    private CompletableFuture<Answer> submitForEach(
+            List<KeyState> keys, Function<KeySelection, Command.Ungated> command) {
         return CompletableFuture.allOf(keys.stream()
                         .map(state -> submit(command.apply(new KeySelection.One(state.key()))))
                         .toArray(CompletableFuture<?>[]::new))
@@ -278,42 +231,30 @@ public final class LedgerCommands implements RouteGroup {
         return Rehearsal.of(member.ledger(), command).answer();
     }
 
-    /**
-     * Submits the planner's command for an intent, and reports the ledger's answer.
-     *
-     * @param operatorsWord of the asked member's plan
-     */
-    private CompletableFuture<EnrolmentReport> carryOut(
-            Intent intent, boolean forwarded, MessageCode refusal, Optional<String> operatorsWord) {
-        requireLeader();
-        return submission(intent, forwarded).thenCompose(planned -> {
-            EnrolmentReport expected = planned.result().orElseThrow();
-            Plan.Submit plan = (Plan.Submit) planned.plan();
-            operatorsWord.or(plan::operatorsWord).ifPresent(word -> auditWord(intent.key(), word));
-            return submitAll(plan.commands())
-                    .thenApply(
-                            answer -> Rehearsal.report(intent.key(), answer, expected.file(), expected.note(), refusal)
-                                    .with(planned.unchecked()));
-        });
+    /** The facts for a plan of the leader, which asks the other members only for their links. */
+    Facts facts(KeyId key, Optional<String> remoteLeader) {
+        return planning.facts(key, RpcAddresses.NONE, () -> Holders.READY, () -> nodes(key), remoteLeader);
     }
 
-    private CompletableFuture<Planned> submission(Intent intent, boolean forwarded) {
-        return planning.submission(intent, forwarded, () -> nodes(intent.key()));
+    /** Fails with {@code OUTCOME_UNKNOWN}, also if the key has changed since the plan, so that the caller plans again. */
+    CompletableFuture<Void> submit(KeyId key, Gate.Cleared cleared) {
+        return submitUnlessOvertaken(key, cleared)
+                .thenAccept(stopped -> stopped.ifPresent(why -> {
+                    throw new CommandException(MessageCode.OUTCOME_UNKNOWN, why);
+                }));
     }
 
-    /** Gives the first answer. Further commands complete an enrollment, so they follow only if it has taken effect. */
-    private CompletableFuture<Answer> submitAll(List<Command> commands) {
-        return submit(commands.get(0))
-                .thenCompose(
-                        first -> commands.size() > 1 && first instanceof Answer.Enrolled enrolled && !enrolled.already()
-                                ? submitAll(commands.subList(1, commands.size()))
-                                        .thenApply(rest -> first)
-                                : CompletableFuture.completedFuture(first));
-    }
-
-    /** Call this before the submission, whose outcome may stay unknown. */
-    void auditWord(KeyId key, String word) {
-        wordAudit.accept(key, word);
+    /** Appends each command once the one before it is applied. Gives the reason if the ledger decides otherwise than planned. */
+    CompletableFuture<Optional<String>> submitUnlessOvertaken(KeyId key, Gate.Cleared cleared) {
+        // The outcome may stay unknown, so the statements are recorded first.
+        audit.accept(key, cleared);
+        CompletableFuture<Optional<String>> done = CompletableFuture.completedFuture(Optional.empty());
+        for (Rehearsal step : cleared.steps()) {
+            done = done.thenCompose(stopped -> stopped.isPresent()
+                    ? CompletableFuture.completedFuture(stopped)
+                    : append(step.command()).thenApply(step::whyOvertaken));
+        }
+        return done;
     }
 
     Planning planning() {
@@ -334,7 +275,11 @@ public final class LedgerCommands implements RouteGroup {
     }
 
     /** Submits a command and gives the ledger's answer; fails with {@code OUTCOME_UNKNOWN}. */
-    CompletableFuture<Answer> submit(Command command) {
+    CompletableFuture<Answer> submit(Command.Ungated command) {
+        return append(command);
+    }
+
+    private CompletableFuture<Answer> append(Command command) {
         return member.submit(command).thenApply(outcome -> {
             if (outcome instanceof Submission.NoOutcome none) {
                 if (none.neverAppended()) {
@@ -351,10 +296,6 @@ public final class LedgerCommands implements RouteGroup {
         view.requireLeader();
     }
 
-    private static Enrolment.Floor floor(Long height, Integer round, String step) {
-        return new Enrolment.Floor(Arguments.position(height, round, step), Optional.empty());
-    }
-
     /**
      * A key that this member has, or else one that is enrolled: what a key has signed can be exported without the key.
      */
@@ -368,7 +309,11 @@ public final class LedgerCommands implements RouteGroup {
                 publicKey);
     }
 
-    private KeyId key(String chainId, String publicKey) {
+    boolean hasKey(String chainId, String publicKey) {
+        return configuredKeys.get().stream().anyMatch(key -> isMeant(key, chainId, publicKey));
+    }
+
+    KeyId key(String chainId, String publicKey) {
         return key(configuredKeys.get(), chainId, publicKey);
     }
 

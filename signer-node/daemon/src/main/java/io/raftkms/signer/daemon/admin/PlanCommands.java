@@ -12,11 +12,14 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.Claim;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.admin.report.KeyReadiness;
@@ -24,6 +27,7 @@ import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.marks.plan.Facts;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.PlanMessages;
 import io.vertx.ext.web.Router;
@@ -36,8 +40,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Serves {@link AdminRoute#PLAN}. The asked member plans, so the operator's RPC addresses have to be reachable only from
- * its host.
+ * Brings an operator's intent to the {@link Gate}. The asked member plans, so the operator's RPC addresses have to be
+ * reachable only from its host. The leader judges the same intent again, and carries it out.
  */
 public final class PlanCommands implements RouteGroup {
     private final ClusterMember member;
@@ -62,6 +66,14 @@ public final class PlanCommands implements RouteGroup {
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.PLAN, this::plan);
+        AdminRoutes.postTellingForwarded(router, AdminRoute.SUBMIT, this::submit);
+        AdminRoutes.postTellingForwarded(router, AdminRoute.SUBMIT_RAISE, (request, forwarded) -> {
+            if (!request.onlyRaises()) {
+                throw new CommandException(MessageCode.USAGE, "this route only raises a mark");
+            }
+            return submit(request, forwarded);
+        });
+        PreviousRelease.addRoutes(router, this::submit);
     }
 
     private CompletableFuture<PlanReport> plan(PlanRequest request) {
@@ -84,29 +96,59 @@ public final class PlanCommands implements RouteGroup {
                             Remedy.run("chain add").with(request.chainId(), "--key", Placeholder.KEY_FILE)));
         }
         Intent intent = Arguments.usage(() -> PlanMessages.intent(request, key(request)));
-        RpcAddresses given = Arguments.usage(() -> addresses(request.nodes()));
-        Optional<String> remoteLeader =
-                view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
-        KeyId key = intent.key();
-        Optional<ShownPosition> own = highestShown(request, key);
-        // The request's own files count from now on, also if the command is refused or the operator declines them.
-        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
-                .thenCompose(all -> ledger.planning()
-                        .prepare(
-                                intent,
-                                given,
-                                () -> holders(key),
-                                () -> ledger.nodes(key),
-                                remoteLeader,
-                                ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
-                                Optional.ofNullable(request.oldKey()))
-                        .thenApply(planned ->
-                                PlanMessages.report(intent, planned).from(isInUse(key) ? null : all.origin())));
+        return facts(request, intent.key(), otherLeader().map(MemberId::name))
+                .thenCompose(facts -> ledger.planning().plan(intent, facts))
+                .thenApply(PlanMessages::report);
     }
 
-    /** The old signer matters only until the takeover. */
-    private boolean isInUse(KeyId key) {
-        return member.ledger().key(key).filter(state -> !state.sealed()).isPresent();
+    /**
+     * Fails with {@link CommandException}. A follower gets here only if the leader has not taken the call.
+     *
+     * @param forwarded whether the call has come from another member
+     */
+    CompletableFuture<EnrolmentReport> submit(SubmitRequest submission, boolean forwarded) {
+        PlanRequest request = submission.intent();
+        Optional<MemberId> other = otherLeader().filter(any -> !forwarded);
+        if (request.dryRun()) {
+            throw new CommandException(MessageCode.USAGE, "a dry run cannot be submitted");
+        }
+        if (other.isEmpty() || !ledger.hasKey(request.chainId(), request.publicKey())) {
+            ledger.requireLeader();
+        }
+        KeyId key = ledger.key(request.chainId(), request.publicKey());
+        Intent intent = Arguments.usage(() -> PlanMessages.intent(request, key));
+        Optional<String> remoteLeader = other.or(
+                        () -> Optional.of(member.self()).filter(self -> forwarded))
+                .map(MemberId::name);
+        Observation seen = submission.cleared();
+        CompletableFuture<Facts> facts = seen == null
+                ? facts(request, key, remoteLeader)
+                : CompletableFuture.completedFuture(
+                        ledger.facts(key, remoteLeader).after(seen));
+        return facts.thenCompose(known -> ledger.planning().plan(intent, known)).thenCompose(planned -> {
+            CompletableFuture<?> done = planned.unattended()
+                    .requireCleared()
+                    .map(cleared -> other.isPresent()
+                            ? PreviousRelease.submit(member, other.get(), intent, planned, cleared)
+                            : ledger.submit(key, cleared))
+                    .orElse(CompletableFuture.completedFuture(null));
+            return done.thenApply(all -> planned.result().orElseThrow().with(planned.unchecked()));
+        });
+    }
+
+    private Optional<MemberId> otherLeader() {
+        return view.leader().filter(leader -> !leader.equals(member.self()));
+    }
+
+    /** The request's own files count from now on, also if the command is refused or the operator declines them. */
+    private CompletableFuture<Facts> facts(PlanRequest request, KeyId key, Optional<String> remoteLeader) {
+        RpcAddresses given = Arguments.usage(() -> addresses(request.nodes()));
+        Optional<ShownPosition> own = highestShown(request, key);
+        Facts facts = ledger.planning().facts(key, given, () -> holders(key), () -> ledger.nodes(key), remoteLeader);
+        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
+                .thenApply(all -> facts.showing(
+                        ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
+                        shown.horcrux(all)));
     }
 
     private static Optional<ShownPosition> highestShown(PlanRequest request, KeyId key) {

@@ -7,10 +7,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.Arguments;
-import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.RpcAddresses;
-import io.raftkms.signer.admin.api.ShownPosition;
-import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.marks.evidence.RpcProbe;
@@ -18,11 +15,11 @@ import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
-import io.raftkms.signer.marks.plan.Planner;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,10 +28,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Gathers this member's facts about an intent, and asks the {@link Planner}. It changes nothing. */
+/** Gathers this member's facts about an intent, and asks the {@link Gate}. It changes nothing. */
 public final class Planning {
     /** Many heartbeats. A follower that hears none decides by the ledger that it has. */
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
@@ -74,73 +72,42 @@ public final class Planning {
         return readers;
     }
 
-    /**
-     * Plans for an operator's command.
-     *
-     * @param remoteLeader see {@link Facts#remoteLeader}
-     */
-    CompletableFuture<Planned> prepare(
-            Intent intent,
-            RpcAddresses given,
-            Supplier<Holders> holders,
-            Supplier<LinkedNodes> nodes,
-            Optional<String> remoteLeader,
-            Optional<ShownPosition> shown,
-            Optional<String> oldKey) {
-        Facts facts = facts(intent, given, holders, nodes, remoteLeader).showing(shown, oldKey);
+    CompletableFuture<Planned> plan(Intent intent, Facts facts) {
         return CompletableFuture.supplyAsync(() -> planOnCurrentLedger(intent, facts), blocking);
     }
 
+    /** For a decision that must not wait for a node. */
+    ChainProbe noChain(KeyId key) {
+        return RpcProbe.of(key, RpcAddresses.NONE, clock);
+    }
+
     /**
-     * Plans the submission of a command. A refusal is a {@link CommandException}, thrown or in the future.
-     *
-     * @param forwarded whether the command has come from another member
-     * @param nodes may block; it is asked only for a chain with RPC
+     * @param holders may block, and so may {@code nodes}. Each is asked once at most
+     * @param remoteLeader see {@link Facts#remoteLeader}
      */
-    CompletableFuture<Planned> submission(Intent wanted, boolean forwarded, Supplier<LinkedNodes> nodes) {
-        Intent intent = wanted.at(Stage.SUBMISSION);
-        Facts facts = facts(
-                intent,
-                RpcAddresses.NONE,
-                () -> Holders.READY,
-                nodes,
-                Optional.of(member.self().name()).filter(self -> forwarded));
-        return facts.chain().hasRpc()
-                ? CompletableFuture.supplyAsync(() -> accepted(planOnCurrentLedger(intent, facts)), blocking)
-                : CompletableFuture.completedFuture(accepted(Planner.plan(intent, facts)));
-    }
-
-    /** Whether a key's mark is confirmed, or can be. This plan reads no chain. */
-    Planned confirmation(KeyId key) {
-        Intent intent = Intent.of(key, new Claim.Confirmation());
-        return Planner.plan(
-                intent, Facts.of(member.ledger(), RpcProbe.of(key, RpcAddresses.NONE, clock), clock.instant()));
-    }
-
-    private static Planned accepted(Planned planned) {
-        if (planned.plan() instanceof Plan.Refuse refuse) {
-            throw refuse.toException();
-        }
-        return planned;
-    }
-
-    private Facts facts(
-            Intent intent,
+    Facts facts(
+            KeyId key,
             RpcAddresses given,
             Supplier<Holders> holders,
             Supplier<LinkedNodes> nodes,
             Optional<String> remoteLeader) {
-        ChainProbe chain = Arguments.usage(() -> readers.probe(intent.key(), given, clock));
+        ChainProbe chain = Arguments.usage(() -> readers.probe(key, given, clock));
         return new Facts(
                 member.ledger(),
-                home,
-                holders,
-                nodes,
+                once(home),
+                once(holders),
+                once(nodes),
                 chain,
                 remoteLeader,
                 clock.instant(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
+    }
+
+    private static <T> Supplier<T> once(Supplier<T> source) {
+        AtomicReference<T> known = new AtomicReference<>();
+        return () -> known.updateAndGet(value -> value == null ? source.get() : value);
     }
 
     /**
@@ -148,8 +115,9 @@ public final class Planning {
      * if the same evidence also refuses with a ledger that is newer than the evidence.
      */
     private Planned planOnCurrentLedger(Intent intent, Facts facts) {
-        Planned planned = Planner.plan(intent, facts);
-        if (!(planned.plan() instanceof Plan.Refuse)) {
+        Planned planned = Gate.plan(intent, facts);
+        if (!(planned.plan() instanceof Plan.Refuse)
+                || (!facts.chain().hasRpc() && member.leadership().role() == RaftRole.LEADER)) {
             return planned;
         }
         try {
@@ -165,7 +133,7 @@ public final class Planning {
         LedgerState now = member.ledger();
         boolean same = now.version() == facts.ledger().version()
                 && now.key(intent.key()).equals(facts.ledger().key(intent.key()));
-        return same ? planned : Planner.plan(intent, facts.with(now));
+        return same ? planned : Gate.plan(intent, facts.with(now));
     }
 
     private void requireMajority() throws InterruptedException {

@@ -2,16 +2,12 @@ package io.raftkms.signer.daemon.admin;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.ledger.Answer;
-import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -20,13 +16,13 @@ import io.raftkms.signer.admin.api.RecoverReport;
 import io.raftkms.signer.admin.api.RecoverRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.marks.plan.RecoveryRule;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -151,7 +147,8 @@ public final class RecoveryCommands implements RouteGroup {
         }
         return successors
                 .apply(one.key())
-                .thenCompose(next -> next.map(key -> enrolAndRotate(one, key)).orElseGet(() -> enrolItself(one)));
+                .thenCompose(next -> next.map(key -> submit(one, next).thenApply(done -> report(key, false)))
+                        .orElseGet(() -> enrolItself(one)));
     }
 
     private CompletableFuture<RecoverReport.Key> enrolItself(RequestedKey one) {
@@ -165,58 +162,26 @@ public final class RecoveryCommands implements RouteGroup {
             return CompletableFuture.completedFuture(
                     leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
         }
-        CompletableFuture<Answer> enrolled = already
-                ? CompletableFuture.completedFuture(new Answer.Done())
-                : submit(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
-        return enrolled.thenCompose(answer -> seal(one))
-                .thenCompose(answer -> pause(one))
-                .thenApply(answer -> report(one.key(), already));
-    }
-
-    /** The rotation hands the floor and the pause to the new key, and seals the old one. */
-    private CompletableFuture<RecoverReport.Key> enrolAndRotate(RequestedKey one, KeyId next) {
-        CompletableFuture<Answer> enrolled = member.ledger().key(one.key()).isPresent()
-                ? CompletableFuture.completedFuture(new Answer.Done())
-                : submit(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
-        return enrolled.thenCompose(answer -> pause(one))
-                .thenCompose(answer -> submit(new Command.Rotate(one.key(), next.publicKey(), true)))
-                .thenApply(answer -> report(next, false));
+        return submit(one, Optional.empty()).thenApply(done -> report(one.key(), already));
     }
 
     private static RecoverReport.Key leftOut(RequestedKey one, String reason) {
         return new RecoverReport.Key(one.key().chainId(), one.key().publicKey().hex(), null, null, false, reason);
     }
 
-    /** With a margin, no height has to be confirmed, so the key gets a pause that an ordinary resume ends. */
-    private CompletableFuture<Answer> pause(RequestedKey one) {
-        return member.ledger()
-                        .key(one.key())
-                        .flatMap(KeyState::pause)
-                        .filter(Pause::recovery)
-                        .isPresent()
-                ? submit(new Command.Pause(new KeySelection.One(one.key()), new Pause(OptionalLong.empty())))
-                : CompletableFuture.completedFuture(new Answer.Done());
-    }
-
-    /** Does not seal a key again that was unsealed since. */
-    private CompletableFuture<Answer> seal(RequestedKey one) {
-        boolean wasSealed =
-                member.ledger().key(one.key()).flatMap(KeyState::seal).isPresent();
-        return one.sealed() && !wasSealed
-                ? submit(new Command.Seal(one.key()))
-                : CompletableFuture.completedFuture(new Answer.Done());
-    }
-
-    private CompletableFuture<Answer> submit(Command command) {
-        return ledger.submit(command).thenApply(answer -> {
-            if (answer instanceof Answer.EnrolmentRefused refused) {
-                throw new CommandException(MessageCode.RECOVERY_REFUSED, refused.reason());
-            }
-            if (answer instanceof Answer.Refused refused) {
-                throw new CommandException(MessageCode.RECOVERY_REFUSED, refused.reason());
-            }
-            return answer;
-        });
+    private CompletableFuture<Void> submit(RequestedKey one, Optional<KeyId> next) {
+        KeyId key = one.key();
+        return RecoveryRule.withMargin(
+                        member.ledger(),
+                        ledger.planning().noChain(key),
+                        key,
+                        one.floor(),
+                        one.sealed(),
+                        one.withoutFile(),
+                        next)
+                .requireCleared()
+                .map(cleared -> ledger.submit(key, cleared))
+                .orElse(CompletableFuture.completedFuture(null));
     }
 
     private RecoverReport.Key report(KeyId key, boolean already) {

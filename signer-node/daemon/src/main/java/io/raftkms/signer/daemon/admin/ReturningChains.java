@@ -2,8 +2,6 @@ package io.raftkms.signer.daemon.admin;
 
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.ledger.Answer;
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
@@ -26,6 +24,7 @@ import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import io.raftkms.signer.marks.plan.RecoveryRule.Claims;
@@ -94,7 +93,12 @@ public record ReturningChains(
         List<Returning> keys = keys(request);
         // In order, and before any read: a node may serve RPC only once its signer has connected. The plan for a key
         // repeats an enrollment that is refused here, and reports it.
-        keys.forEach(key -> submit(RecoveryRule.enrolment(facts(key))));
+        for (Returning key : keys) {
+            KeyId id = key.old().key();
+            if (RecoveryRule.enrolment(facts(key), ledger.planning().noChain(id)) instanceof Gate.Cleared cleared) {
+                submit(id, cleared);
+            }
+        }
         List<CompletableFuture<ReturnReport.Chain>> chains = keys.stream()
                 .map(key -> CompletableFuture.supplyAsync(() -> bringBack(key, rpc), blocking))
                 .toList();
@@ -162,7 +166,7 @@ public record ReturningChains(
                 .orElse(key.old());
         return new Facts(
                 old,
-                now.key(old.key()),
+                now,
                 own.contains(old.key()),
                 key.next().map(OldKey::key).filter(own::contains),
                 key.claims(),
@@ -171,18 +175,17 @@ public record ReturningChains(
 
     private ReturnReport.Chain bringBack(Returning key, RpcAddresses rpc) {
         Map<KeyId, ChainProbe> read = new HashMap<>();
-        Optional<String> refusal = Optional.empty();
+
         for (int plans = 0; plans < MOST_PLANS; plans++) {
             Facts facts = facts(key);
             ChainProbe chain =
                     read.computeIfAbsent(facts.old().key(), id -> Arguments.usage(() -> probes.apply(id, rpc)));
             Plan plan = RecoveryRule.plan(facts, chain);
-            if (plan instanceof Plan.Submit submit) {
+            if (plan instanceof Gate.Cleared cleared) {
                 // A read takes time, and a pause that came meanwhile must not be lifted.
-                if (RecoveryRule.plan(facts(key), chain).equals(plan)) {
-                    submit.operatorsWord()
-                            .ifPresent(word -> ledger.auditWord(facts.old().key(), word));
-                    refusal = submit(submit.commands());
+                if (RecoveryRule.plan(facts(key), chain) instanceof Gate.Cleared again
+                        && again.commands().equals(cleared.commands())) {
+                    submit(facts.old().key(), again);
                 }
             } else if (plan instanceof Plan.Ask ask) {
                 String warnings = ask.warnings().isEmpty() ? null : String.join("; ", ask.warnings());
@@ -196,8 +199,7 @@ public record ReturningChains(
                 return returned(facts, chain);
             }
         }
-        return down(
-                facts(key), Failure.of(MessageCode.RECOVERY_REFUSED, refusal.orElse("the mark keeps changing")), false);
+        return down(facts(key), Failure.of(MessageCode.RECOVERY_REFUSED, "the mark keeps changing"), false);
     }
 
     /** The rule asks for the old key of a pending rotation, which the operator may have destroyed after the switch. */
@@ -243,18 +245,9 @@ public record ReturningChains(
         return ConsensusAddress.of(key.publicKey()).hex();
     }
 
-    /** Returns the ledger's reason if it refuses one of the commands. */
-    private Optional<String> submit(List<Command> commands) {
-        for (Command command : commands) {
-            Answer answer = ledger.submit(command).join();
-            if (answer instanceof Answer.EnrolmentRefused refused) {
-                return Optional.of(refused.reason());
-            }
-            if (answer instanceof Answer.Refused refused) {
-                return Optional.of(refused.reason());
-            }
-        }
-        return Optional.empty();
+    /** If the ledger has changed meanwhile, the next plan shows what is left to do. */
+    private void submit(KeyId key, Gate.Cleared cleared) {
+        ledger.submitUnlessOvertaken(key, cleared).join();
     }
 
     private static ReturnReport.Chain returned(Facts facts, ChainProbe chain) {

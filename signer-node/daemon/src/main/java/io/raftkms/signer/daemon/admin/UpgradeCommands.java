@@ -31,14 +31,14 @@ public final class UpgradeCommands implements RouteGroup {
     private final ClusterMember member;
     private final LedgerCommands ledger;
     private final int newest;
-    private final IntFunction<Command> upgrade;
+    private final IntFunction<Command.Ungated> upgrade;
 
     /** @param newest latest version of entries that this program knows */
     public UpgradeCommands(ClusterMember member, LedgerCommands ledger, int newest) {
         this(member, ledger, newest, Command.FinalizeUpgrade::new);
     }
 
-    UpgradeCommands(ClusterMember member, LedgerCommands ledger, int newest, IntFunction<Command> upgrade) {
+    UpgradeCommands(ClusterMember member, LedgerCommands ledger, int newest, IntFunction<Command.Ungated> upgrade) {
         this.member = member;
         this.ledger = ledger;
         this.newest = newest;

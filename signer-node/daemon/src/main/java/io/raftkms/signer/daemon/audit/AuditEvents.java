@@ -25,6 +25,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -40,6 +41,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Turns what happens on a member into lines of the chain. Only the thread that writes them builds their text. An event
@@ -209,6 +211,17 @@ final class AuditEvents {
             ObjectNode fields = fields();
             key(fields, key);
             chain.append("override", fields.put("detail", text(detail)));
+        };
+    }
+
+    static AuditEvent statements(KeyId key, List<Statement> made) {
+        return (chain, alarm) -> {
+            ObjectNode fields = fields();
+            key(fields, key);
+            String names = made.stream()
+                    .map(statement -> statement.name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(" "));
+            chain.append("statements", fields.put("detail", names));
         };
     }
 

@@ -16,6 +16,7 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.daemon.audit.AuditEvents.AuditEvent;
@@ -33,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -246,6 +248,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
      */
     public void forwarded(MemberId from, String path) {
         record(AuditEvents.forwarded(from.name(), path));
+    }
+
+    /** A key is about to get a mark that rests on these statements. The entry follows, unless its submission fails. */
+    public void statements(KeyId key, List<Statement> made) {
+        record(AuditEvents.statements(key, made));
     }
 
     /** A key is about to be allowed to sign on the operator's word. The entry follows, unless its submission fails. */

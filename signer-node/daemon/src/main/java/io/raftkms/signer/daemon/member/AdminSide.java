@@ -102,7 +102,7 @@ final class AdminSide {
                         signing.readers(),
                         startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("plan"))),
                         startup.clock()),
-                cluster::auditOverride);
+                cluster::auditStatements);
         ExportSignatures signatures = new ExportSignatures(
                 keys::find, member::ledger, startup.configuration().tls(), startup.random());
         Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(
@@ -139,9 +139,7 @@ final class AdminSide {
         return List.of(
                 new CommandForwarding(member, view),
                 router -> cluster.calls()
-                        .serve(
-                                PeerCalls.COMMAND,
-                                new ForwardedCommands(member, commands, router, cluster::auditForwarded)),
+                        .serve(PeerCalls.COMMAND, new ForwardedCommands(member, router, cluster::auditForwarded)),
                 new RecoveryCommands(member, commands, clusterId, keys::ids, returning::successor),
                 returning,
                 commands,

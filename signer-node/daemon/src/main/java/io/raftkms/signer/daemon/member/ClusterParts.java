@@ -17,6 +17,7 @@ import io.raftkms.signer.daemon.definitions.DefinitionSignal;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.keys.InvitedHost;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import io.raftkms.signer.signing.threshold.AppliedIndex;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
@@ -103,8 +104,13 @@ record ClusterParts(
     }
 
     /** Writes to the audit that a key may sign on the operator's word. */
-    void auditOverride(KeyId key, String detail) {
-        audit.ifPresent(log -> log.override(key, detail));
+    void auditStatements(KeyId key, Gate.Cleared cleared) {
+        audit.ifPresent(log -> {
+            if (!cleared.statements().isEmpty()) {
+                log.statements(key, cleared.statements());
+            }
+            cleared.operatorsWord().ifPresent(word -> log.override(key, word));
+        });
     }
 
     /** Writes to the audit that another member has passed on an operator's command. */

@@ -3,7 +3,7 @@ package io.raftkms.signer.lab.demo;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -123,7 +123,7 @@ public final class DemoCluster implements AutoCloseable {
         while (true) {
             String leader = awaitLeader();
             try (AdminClient client = client(leader)) {
-                client.call(AdminRoute.INIT, EnrolRequest.newChain(chainId, null, 1L));
+                client.call(AdminRoute.SUBMIT, SubmitRequest.newChain(chainId, null, 1));
                 return leader;
             } catch (CommandException failed) {
                 // Three members that start on one busy machine may hold more than one election. Repeating an equal

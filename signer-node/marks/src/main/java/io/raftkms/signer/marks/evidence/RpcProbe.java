@@ -22,6 +22,7 @@ import io.raftkms.signer.marks.rpc.QuietChainException;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
+import java.security.Signature;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads the planner's evidence through RPC. Calls block, and one thread uses a probe.
+ * Reads the gate's evidence through RPC. Calls block, and one thread uses a probe.
  *
  * <p>Nodes disagree: a node can be behind, or be the only one that has a vote. So every known node is asked what the key has
  * signed, and the highest finding counts. Only the {@linkplain RpcSources#trusted trusted} nodes answer the other questions,
@@ -88,6 +89,7 @@ public final class RpcProbe implements ChainProbe {
     private final Once<OpenVotes> laterVotes = new Once<>();
     private final Once<Evidence<ValidatorSet>> openValidators = new Once<>();
     private final Once<Evidence<String>> dependence = new Once<>();
+    private final Once<Evidence<Pace>> pace = new Once<>();
     private final Once<Evidence<Boolean>> onTime = new Once<>();
     private final Once<Evidence<Halt>> halt = new Once<>();
 
@@ -312,6 +314,16 @@ public final class RpcProbe implements ChainProbe {
     @Override
     public Evidence<String> dependence() {
         return askTrusted(dependence, rpc -> OtherValidators.whyNotEnough(rpc, signatures.address()));
+    }
+
+    @Override
+    public Evidence<Pace> paceSince(long block) {
+        return askTrusted(pace, rpc -> {
+            NodeStatus newest = rpc.current();
+            Instant time = rpc.commit(block).time();
+            return Optional.of(new Pace(
+                    Duration.between(time, newest.time()), HaltedChain.interval(rpc, newest.earliest(), block, time)));
+        });
     }
 
     @Override

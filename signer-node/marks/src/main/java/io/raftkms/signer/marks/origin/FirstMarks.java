@@ -222,7 +222,8 @@ public final class FirstMarks {
         return at.height() > sealed && !at.equals(new HeightRoundStep(sealed + 1, 0, Step.PROPOSAL));
     }
 
-    private OptionalLong signedUpTo(KeyId key) {
+    /** The height up to which this home may have signed with the key. */
+    public OptionalLong signedUpTo(KeyId key) {
         return signed.map(heights -> heights.of(key)).orElse(OptionalLong.empty());
     }
 

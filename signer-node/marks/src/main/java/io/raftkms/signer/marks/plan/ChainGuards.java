@@ -2,13 +2,10 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import java.time.Instant;
 import java.util.List;
@@ -45,40 +42,35 @@ public final class ChainGuards {
      * @throws CommandException {@code MARK_BELOW_SIGNATURE}
      */
     public Optional<String> requireNoSignatureAbove(HeightRoundStep mark, Function<ChainProbe.Signature, Advice> next) {
-        Evidence<ChainProbe.Signature> evidence = chain.signatureAbove(mark).asOf(asked);
-        evidence.found()
-                .filter(signed -> isAbove(SeenVote.found(signed.at(), signed.onlyClaimed()), Authorship.FOREIGN, mark))
-                .ifPresent(signed -> {
-                    throw belowSignature(
-                            "the commit of block " + signed.at().height() + " on chain " + key.chainId()
-                                    + " contains a signature from " + address
-                                    + ChainSignatures.caveat(signed.onlyClaimed()) + " at node " + signed.node(),
-                            mark,
-                            next.apply(signed));
-                });
-        return trouble(evidence)
+        signatureAbove(mark).ifPresent(found -> {
+            throw new CommandException(List.of(MarkAdvice.belowSignature(key, found, mark, next.apply(found))));
+        });
+        return whyCommitsAreUnread(mark);
+    }
+
+    String address() {
+        return address;
+    }
+
+    Optional<ChainProbe.Signature> signatureAbove(HeightRoundStep mark) {
+        return chain.signatureAbove(mark)
+                .found()
+                .filter(signed -> isAbove(SeenVote.found(signed.at(), signed.onlyClaimed()), Authorship.FOREIGN, mark));
+    }
+
+    /** A chain without RPC needs no note. */
+    Optional<String> whyCommitsAreUnread(HeightRoundStep mark) {
+        return chain.signatureAbove(mark)
+                .asOf(asked)
+                .trouble()
+                .filter(why -> chain.hasRpc())
                 .map(why ->
                         "could not check for signatures from " + address + " on chain " + key.chainId() + ": " + why);
     }
 
-    /**
-     * Refuses a mark below a vote at the height that is being decided. After a lowering, the ledger itself may hold that
-     * vote.
-     */
-    void requireNotAbove(Optional<OpenVotes.Vote> highest, KeyState state, Function<HeightRoundStep, Advice> next) {
-        highest.filter(vote -> isAbove(
-                        SeenVote.found(vote.at(), true),
-                        state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
-                        state.reached()))
-                .ifPresent(vote -> {
-                    throw belowSignature(
-                            "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
-                                    + vote.at(),
-                            state.reached(),
-                            vote.trusted()
-                                    ? next.apply(vote.at())
-                                    : Advice.of(next.apply(vote.at()), "\n", MarkAdvice.distrust(key.chainId())));
-                });
+    static boolean isAbove(OpenVotes.Vote vote, KeyState state) {
+        Authorship author = state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN;
+        return isAbove(SeenVote.found(vote.at(), true), author, state.reached());
     }
 
     /** Why the trusted nodes do not show that there is no further vote at the height that is being decided. */
@@ -92,16 +84,6 @@ public final class ChainGuards {
     private static boolean isAbove(SeenVote vote, Authorship author, HeightRoundStep mark) {
         return SecondSignerRule.judge(vote, author, SecondSignerRule.Facts.beforeSigning(mark, Optional.empty()))
                 == VoteFinding.ABOVE_MARK;
-    }
-
-    private CommandException belowSignature(String found, HeightRoundStep mark, Advice next) {
-        String start =
-                mark.equals(HeightRoundStep.ZERO) ? "start as if it had never signed" : "sign above " + mark.asMark();
-        return new CommandException(
-                MessageCode.MARK_BELOW_SIGNATURE,
-                found + ", but the key would " + start + ", and could double-sign at that height; nothing was changed",
-                Advice.of("stop every other signer of the key; then ", next)
-                        .after(Remedy.stopOtherSigner(key.chainId())));
     }
 
     /** Warns of a mark that closes the height at which the chain is halted, or would halt without this key. */
@@ -151,10 +133,5 @@ public final class ChainGuards {
     /** The height at which a node's votes prove the chain to be halted. */
     Optional<Long> haltedAt() {
         return chain.halt().found().filter(halt -> halt.doubt().isEmpty()).map(ChainProbe.Halt::waitsAt);
-    }
-
-    /** A chain without RPC needs no note. */
-    private Optional<String> trouble(Evidence<?> evidence) {
-        return evidence.trouble().filter(why -> chain.hasRpc());
     }
 }

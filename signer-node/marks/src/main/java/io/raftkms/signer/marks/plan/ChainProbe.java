@@ -4,6 +4,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,9 @@ public interface ChainProbe {
     /** Why the chain may not go on without the key; absent if recent commits have enough other votes. */
     Evidence<String> dependence();
 
+    /** How long the blocks after this one have taken. */
+    Evidence<Pace> paceSince(long block);
+
     /** Whether the chain has reached this height, and its newest block is recent. Waits for no block. */
     boolean isOnTime(long height);
 
@@ -70,6 +74,12 @@ public interface ChainProbe {
      * @param ofAllNodes false if another node does not answer, and may be the right one
      */
     record Mismatch(OtherChain seen, boolean configured, boolean ofAllNodes) {}
+
+    /**
+     * @param elapsed from a block to the newest block, by their headers
+     * @param usual the mean interval of the blocks before it
+     */
+    record Pace(Duration elapsed, Duration usual) {}
 
     /**
      * A chain that makes no blocks.

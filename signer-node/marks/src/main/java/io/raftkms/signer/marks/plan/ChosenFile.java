@@ -4,11 +4,13 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.marks.export.SealedFile;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -99,6 +101,16 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
     /** Whether the file has height 0. */
     boolean isEmpty() {
         return enrolment instanceof Enrolment.NewChain;
+    }
+
+    /** Whether the file has a signature of this key on this chain. */
+    boolean provesItsPosition() {
+        return enrolment instanceof Enrolment.Floor floor && floor.signBytes().isPresent();
+    }
+
+    /** An export can be read as a position above the seal, at which nobody has signed. */
+    boolean mayBeExportOf(KeyState sealed) {
+        return SealedFile.of(sealed).isUnusedExport(file.content());
     }
 
     /** The program that wrote the file. */

@@ -65,7 +65,7 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
         boolean needsState =
                 !given.isEmpty() || need.equals(ExitRequest.FILE) || (need.equals(ExitRequest.SAFETY) && hasSigned());
         if (isComplete() || !needsState) {
-            return new Plan.Submit(new Command.Seal(key.key()));
+            return Gate.pass(new Command.Seal(key.key()));
         }
         return new Plan.Refuse(
                 MessageCode.MARK_UNCONFIRMED,

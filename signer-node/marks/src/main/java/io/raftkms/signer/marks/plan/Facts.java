@@ -2,6 +2,8 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.HorcruxCosigners;
+import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
@@ -11,13 +13,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the planner knows. A supplier is asked only if a rule needs its value.
+ * What the gate knows. A supplier is asked only if a check needs its value.
  *
  * @param home where the member's home says that first marks must come from
  * @param remoteLeader the leader's name, unless the intent has arrived over the leader's own socket
  * @param asked when the intent arrived. What the chain lacked before that moment proves nothing
- * @param shown the highest position of any state file; empty at the submission, where the operator's override is unknown
- * @param oldKey a key file with which Horcrux still signs, as the operator's command sees it
+ * @param shown the highest position of any state file
+ * @param horcrux present if the key's old signer is Horcrux
+ * @param observed on the leader: what the asked member has read before it cleared the same intent
  */
 public record Facts(
         LedgerState ledger,
@@ -28,7 +31,8 @@ public record Facts(
         Optional<String> remoteLeader,
         Instant asked,
         Optional<ShownPosition> shown,
-        Optional<String> oldKey) {
+        Optional<HorcruxCosigners> horcrux,
+        Optional<Observation> observed) {
     /** On the leader of a healthy cluster without a predecessor, for a validator with one node. */
     public static Facts of(LedgerState ledger, ChainProbe chain, Instant asked) {
         return new Facts(
@@ -40,6 +44,7 @@ public record Facts(
                 Optional.empty(),
                 asked,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -50,10 +55,25 @@ public record Facts(
     }
 
     public Facts with(LedgerState newer) {
-        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked, shown, oldKey);
+        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked, shown, horcrux, observed);
     }
 
-    public Facts showing(Optional<ShownPosition> position, Optional<String> key) {
-        return new Facts(ledger, home, holders, nodes, chain, remoteLeader, asked, position, key);
+    public Facts showing(Optional<ShownPosition> position, Optional<HorcruxCosigners> cosigners) {
+        return new Facts(ledger, home, holders, nodes, chain, remoteLeader, asked, position, cosigners, observed);
+    }
+
+    /** The leader's facts. It waits for no member, and takes over what only the asked member can have read. */
+    public Facts after(Observation seen) {
+        return new Facts(
+                ledger,
+                home,
+                () -> Holders.READY,
+                nodes,
+                chain,
+                remoteLeader,
+                asked,
+                Optional.ofNullable(seen.shown()),
+                Optional.ofNullable(seen.horcrux()),
+                Optional.of(seen));
     }
 }

@@ -18,12 +18,17 @@ sealed interface Ground {
     /** @param unchecked what the operator's word replaces */
     record OperatorsWord(String unchecked) implements Ground {}
 
+    /** Another rule or the asked member has found the evidence, or the mark is handed on within the ledger. */
+    record Settled() implements Ground {}
+
     /** There is no ground, so the key must not sign at that height. */
     record Missing(Gap gap, String observed) implements Ground {}
 
     /** Why the network does not count as heard. */
     enum Gap {
         NODE_AHEAD,
+        /** A node answers, but does not show its votes. */
+        VOTES_HIDDEN,
         NODE_UNREAD,
         VALIDATORS_UNREAD,
         /** With an initial height above 1, no node lists the validators before the first block. */

@@ -53,34 +53,30 @@ public record Intent(
     }
 
     public boolean has(Statement statement) {
-        if (statement == Statement.NO_STATE_FILE && replies.containsKey(statement)) {
-            return replies.get(statement).typed().equals(Statement.LOST);
-        }
-        return stated.contains(statement)
-                || replies.containsKey(statement)
-                || (statement == Statement.OLD_SIGNER_STOPPED
-                        && reply(Statement.ALREADY_STOPPED)
-                                .filter(reply -> reply.typed().equals(Statement.STOPPED))
-                                .isPresent());
+        boolean alreadyStopped =
+                statement == Statement.OLD_SIGNER_STOPPED && isConfirmed(statement, Statement.ALREADY_STOPPED);
+        return stated.contains(statement) || isConfirmed(statement, statement) || alreadyStopped;
+    }
+
+    private boolean isConfirmed(Statement statement, Statement question) {
+        return reply(question)
+                .filter(reply -> statement.isMadeBy(reply.typed()))
+                .isPresent();
     }
 
     Optional<Reply> reply(Statement statement) {
         return Optional.ofNullable(replies.get(statement));
     }
 
-    boolean mayAsk() {
-        return stage == Stage.PREPARATION || stage == Stage.REPETITION;
+    boolean isDryRun() {
+        return stage == Stage.DRY_RUN;
     }
 
-    /** Whether the operator still has to be asked for this statement. */
-    boolean lacks(Statement statement) {
-        return mayAsk() && !has(statement);
-    }
-
-    /** Whether no earlier plan has passed the checks, and led to a question or a submission. */
+    /** Whether no earlier plan has passed the checks of the first plan, and led to a later question or a submission. */
     boolean isFirstPlan() {
-        return Set.of(Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE).containsAll(replies.keySet())
-                && (stage == Stage.PREPARATION || stage == Stage.DRY_RUN);
+        return Set.of(Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE, Statement.NOT_ROLLED_BACK)
+                        .containsAll(replies.keySet())
+                && stage != Stage.REPETITION;
     }
 
     public String chainId() {

@@ -7,15 +7,20 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.signing.reason.HeightLookup;
 import java.util.List;
 import java.util.Optional;
 
 /** Words the findings about a mark: that it is below a signature, or on which {@link Ground} the key signs above it. */
 final class MarkAdvice {
+    static final Advice NEWEST_BLOCK =
+            Advice.of("Give the chain's newest block with --height, and not the height at which it waits.");
+
     private static final String IMPORT = "import the state file of the signer that ran last";
 
     private static final String READ_EVERY_NODE =
@@ -42,11 +47,71 @@ final class MarkAdvice {
                 + String.join("; ", doubts);
     }
 
-    /** The way past a node behind a relay whose word is wrong. */
-    static Advice distrust(String chainId) {
-        return Advice.of(
-                "If you know that the node behind the relay is wrong, stop reading the relays' nodes: ",
-                Remedy.run("chain set").with(chainId, "--no-relay-rpc").asOptional());
+    /** @param next what to do once no other signer runs */
+    static Failure belowSignature(KeyId key, ChainProbe.Signature found, HeightRoundStep mark, Advice next) {
+        String seen = "the commit of block " + found.at().height() + " on chain " + key.chainId()
+                + " contains a signature from "
+                + ConsensusAddress.of(key.publicKey()).hex() + ChainSignatures.caveat(found.onlyClaimed()) + " at node "
+                + found.node();
+        return below(key, seen, mark, next);
+    }
+
+    static Failure belowVote(Proposal proposal, OpenVotes.Vote vote, HeightRoundStep mark) {
+        String id = proposal.key.chainId();
+        Advice distrust = Advice.of(
+                "\nIf you know that the node behind the relay is wrong, stop reading the relays' nodes: ",
+                Remedy.run("chain set").with(id, "--no-relay-rpc").asOptional());
+        return below(
+                proposal.key,
+                "node " + vote.node() + " of chain " + id + " has a vote by " + proposal.guards.address() + " at "
+                        + vote.at(),
+                mark,
+                Advice.of(
+                        afterVote(proposal.intent, proposal.facts, vote.at()),
+                        vote.trusted() ? Advice.NONE : distrust));
+    }
+
+    private static Failure below(KeyId key, String found, HeightRoundStep mark, Advice next) {
+        String start =
+                mark.equals(HeightRoundStep.ZERO) ? "start as if it had never signed" : "sign above " + mark.asMark();
+        return Failure.of(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                found + ", but the key would " + start + ", and could double-sign at that height; nothing was changed",
+                Advice.of("stop every other signer of the key; then ", next)
+                        .after(Remedy.stopOtherSigner(key.chainId())));
+    }
+
+    static ChainGuards.HaltWarning nodeWaits(long asked, HeightRoundStep mark) {
+        return new ChainGuards.HaltWarning(
+                "the node has asked for nothing above height " + asked + ", and the key would sign only above "
+                        + mark.height() + ". If the chain needs this validator's vote, it stays halted.",
+                true);
+    }
+
+    static Failure heightOfNode(MessageCode code, Proposal proposal, String first) {
+        boolean overrides = proposal.has(Statement.IGNORE_RPC);
+        return Failure.of(
+                code,
+                "--chain-waits --yes needs --height, because a node may be stuck at an earlier height than the chain",
+                Advice.of(
+                        first + "Look up the chain's newest block in a block explorer. ",
+                        overrides
+                                ? "Only if the key has never signed above that block under this chain id, run: "
+                                : "Then run: ",
+                        Remedy.run("state raise")
+                                .chain(proposal.key.chainId())
+                                .with("--height", Placeholder.HEIGHT, "--chain-waits")
+                                .withIf(overrides, "--ignore-rpc")));
+    }
+
+    /** Leaves the chain's other keys alone: they may sign here, or be paused because they sign elsewhere. */
+    static Remedy forKey(Remedy command, Proposal proposal) {
+        KeyId key = proposal.key;
+        return command.chain(key.chainId())
+                .withIf(
+                        proposal.facts.hasOtherKeyOn(key),
+                        "--public-key",
+                        key.publicKey().hex());
     }
 
     static String tooFewVotes(long height, long unheard, long total) {
@@ -100,6 +165,10 @@ final class MarkAdvice {
                         "The key may have voted at the later height. Check the chain's height in a block explorer, and use"
                                 + " a node that has its newest block: ",
                         again.with("--rpc", Placeholder.URL));
+            case VOTES_HIDDEN ->
+                Advice.of(
+                        "Give the address of another node with --rpc. If you have no other node, and you know"
+                                + " that the key has never signed at or above that height under this chain id, add --ignore-rpc.");
             case NODE_UNREAD -> Advice.of(READ_EVERY_NODE, lastResort);
             case VALIDATORS_UNREAD -> Advice.of("Repeat the command.", lastResort);
             case NO_BLOCK ->
@@ -121,8 +190,9 @@ final class MarkAdvice {
     }
 
     /** The advised mark has no margin, because the chain may wait for this validator at the next height. */
-    static Advice afterSignature(KeyId key, Facts facts, ChainProbe.Signature found) {
-        Optional<KeyState> state = facts.ledger().key(key);
+    static Advice afterSignature(Proposal proposal, ChainProbe.Signature found) {
+        KeyId key = proposal.key;
+        Optional<KeyState> state = proposal.before;
         if (state.filter(one -> !one.sealed()).isEmpty()) {
             return Advice.of(
                     IMPORT + ". If that file is lost, let RPC find the mark: ",
@@ -137,7 +207,7 @@ final class MarkAdvice {
     }
 
     /** Only the operator can know whether the vote was the key's last, so the command is optional. */
-    static Advice afterVote(Intent intent, Facts facts, HeightRoundStep vote) {
+    private static Advice afterVote(Intent intent, Facts facts, HeightRoundStep vote) {
         Optional<KeyState> state = facts.ledger().key(intent.key());
         if (state.filter(one -> one.sealed() || one.lacksStateFile()).isPresent()) {
             return Advice.of(IMPORT);

@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.plan;
 
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -10,33 +9,24 @@ import java.util.List;
 import java.util.Optional;
 
 /** The next step toward an intent. A caller plans again after each step, so no workflow is stored. */
-public sealed interface Plan {
+public sealed interface Plan permits Plan.Done, Gate.Cleared, Plan.Ask, Plan.Wait, Plan.Refuse {
+    /**
+     * The commands to submit; empty if nothing is left to do.
+     *
+     * @throws CommandException if the plan is a refusal
+     * @throws IllegalStateException if the plan asks or waits
+     */
+    default Optional<Gate.Cleared> requireCleared() {
+        return switch (this) {
+            case Gate.Cleared cleared -> Optional.of(cleared);
+            case Done _ -> Optional.empty();
+            case Refuse refuse -> throw refuse.toException();
+            case Ask _, Wait _ -> throw new IllegalStateException("the plan is not final: " + this);
+        };
+    }
+
     /** Nothing is left to do. */
     record Done() implements Plan {}
-
-    /**
-     * Submit these commands in this order. The ledger decides again when it applies them.
-     *
-     * @param operatorsWord what was not checked, if the key will sign on the operator's word. The audit log must record it
-     */
-    record Submit(List<Command> commands, Optional<String> operatorsWord) implements Plan {
-        public Submit {
-            commands = List.copyOf(commands);
-        }
-
-        public Submit(List<Command> commands) {
-            this(commands, Optional.empty());
-        }
-
-        public Submit(Command command) {
-            this(List.of(command));
-        }
-
-        /** The first command. */
-        public Command command() {
-            return commands.get(0);
-        }
-    }
 
     /**
      * The operator has to make a statement first.

@@ -3,6 +3,7 @@ package io.raftkms.signer.marks.plan;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -53,9 +54,6 @@ public final class RecoveryRule {
     /** The lowest floor that the ledger takes. A key with it can still vote for the first block. */
     public static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
 
-    /** The number of blocks by which a block explorer may be ahead of a node that works. */
-    private static final long MOST_AHEAD = 10;
-
     private static final String SYNCING =
             "the node is in sync mode, which it also stays in while the whole chain is halted";
 
@@ -99,7 +97,7 @@ public final class RecoveryRule {
      */
     public record Facts(
             OldKey old,
-            Optional<KeyState> state,
+            LedgerState ledger,
             boolean held,
             Optional<KeyId> heldNext,
             Claims claims,
@@ -107,10 +105,59 @@ public final class RecoveryRule {
         String chainId() {
             return old.key().chainId();
         }
+
+        public Optional<KeyState> state() {
+            return ledger.key(old.key());
+        }
     }
 
-    /** The enrollment that is due and needs no evidence; empty if there is none. */
-    public static List<Command> enrolment(Facts facts) {
+    /** The enrollment that is due. The key cannot sign afterward, so no chain is read. */
+    public static Plan enrolment(Facts facts, ChainProbe chain) {
+        return judge(proposal(facts, chain), dueEnrolment(facts));
+    }
+
+    /**
+     * Enrolls a key whose floor has a margin. No height has to be confirmed, so the key gets a pause that an ordinary
+     * resumption ends. A key that was resumed or unsealed since an earlier run stays as it is.
+     *
+     * @param next the key that has replaced this one on its chain; it gets the floor and the pause
+     */
+    public static Plan withMargin(
+            LedgerState ledger,
+            ChainProbe chain,
+            KeyId key,
+            Enrolment.Floor floor,
+            boolean sealed,
+            boolean withoutFile,
+            Optional<KeyId> next) {
+        Proposal proposal = Proposal.inherited(key, ledger, chain);
+        if (proposal.before.isEmpty()) {
+            proposal.add(new Command.Enrol(key, floor, true, withoutFile));
+        }
+        if (sealed && proposal.before.flatMap(KeyState::seal).isEmpty()) {
+            proposal.add(new Command.Seal(key));
+        }
+        if (proposal.after().flatMap(KeyState::pause).filter(Pause::recovery).isPresent()) {
+            proposal.add(new Command.Pause(new KeySelection.One(key), new Pause(OptionalLong.empty())));
+        }
+        next.ifPresent(successor -> proposal.add(new Command.Rotate(key, successor.publicKey(), true)));
+        return Gate.judge(proposal);
+    }
+
+    private static Plan judge(Proposal proposal, List<Command> commands) {
+        commands.forEach(proposal::add);
+
+        return Gate.judge(proposal);
+    }
+
+    /** A height from the operator is the override of this command. */
+    private static Proposal proposal(Facts facts, ChainProbe chain) {
+        Statement[] stated =
+                facts.claims().givenHeight().isPresent() ? new Statement[] {Statement.IGNORE_RPC} : new Statement[0];
+        return Proposal.inherited(facts.old().key(), facts.ledger(), chain, stated);
+    }
+
+    private static List<Command> dueEnrolment(Facts facts) {
         List<Command> commands = new ArrayList<>();
         if (facts.state().isEmpty() && (facts.held() || facts.old().sealed())) {
             commands.add(enrol(facts.old()));
@@ -122,7 +169,7 @@ public final class RecoveryRule {
             if (!old.lackedStateFile()) {
                 // After a chain's reset, the mark may have been lowered below every floor.
                 HeightRoundStep mark = facts.state().map(KeyState::mark).orElse(old.lowerBound());
-                commands.add(new Command.Raise(old.key(), at(Collections.max(List.of(LOWEST, mark))), false, true));
+                commands.add(Command.Raise.fromLateFile(old.key(), at(Collections.max(List.of(LOWEST, mark)))));
             }
             commands.add(new Command.Seal(old.key()));
         }
@@ -151,9 +198,8 @@ public final class RecoveryRule {
     }
 
     public static Plan plan(Facts facts, ChainProbe chain) {
-        List<Command> enrolment = enrolment(facts);
-        if (!enrolment.isEmpty()) {
-            return new Plan.Submit(enrolment);
+        if (!dueEnrolment(facts).isEmpty()) {
+            return enrolment(facts, chain);
         }
         if (facts.state().isPresent() && !isOpen(facts.state().get(), facts.claims())) {
             return new Plan.Done();
@@ -172,7 +218,7 @@ public final class RecoveryRule {
         }
         if (given.isPresent()
                 && newest(chain)
-                        .filter(shown -> given.getAsLong() - shown > MOST_AHEAD)
+                        .filter(shown -> given.getAsLong() - shown > MarkChecks.NEAR)
                         .isPresent()) {
             return new Plan.Refuse(
                     MessageCode.RECOVERY_REFUSED,
@@ -187,9 +233,8 @@ public final class RecoveryRule {
             HeightRoundStep floor = HeightRoundStep.endOf(confirmed.getAsLong());
             return release(
                     facts,
-                    state,
-                    floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of(),
-                    Optional.empty());
+                    proposal(facts, chain),
+                    floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of());
         }
         return newest(chain)
                 .<Plan>map(height -> state.pausedForRecovery()
@@ -243,7 +288,9 @@ public final class RecoveryRule {
                             advice)));
         }
         Command rotate = new Command.Rotate(key, next.publicKey(), true);
-        return new Plan.Submit(facts.state().isPresent() ? List.of(rotate) : List.of(enrol(facts.old()), rotate));
+        return judge(
+                proposal(facts, chain),
+                facts.state().isPresent() ? List.of(rotate) : List.of(enrol(facts.old()), rotate));
     }
 
     private static Plan waitingChain(Facts facts, KeyState state, ChainProbe chain) {
@@ -363,16 +410,19 @@ public final class RecoveryRule {
                 && floor.at().equals(facts.old().lowerBound())
                 && votes.trouble().isEmpty()
                 && !lastVote.equals(Optional.of(floor.at()));
-        Command vouch = new Command.Raise(
+        Command vouch = Command.Raise.fromLateFile(
                 state.key(),
-                needsLastVote ? new Enrolment.Floor(floor.at(), facts.old().signBytes()) : floor,
-                false,
-                true);
+                needsLastVote ? new Enrolment.Floor(floor.at(), facts.old().signBytes()) : floor);
+        Proposal proposal = proposal(facts, chain);
+        ground.ifPresent(found -> {
+            proposal.opening =
+                    Optional.of(new Proposal.Opening(HeightRoundStep.endOf(newest), false, Optional.empty()));
+            proposal.ground = () -> found;
+        });
         return release(
                 facts,
-                state,
-                waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch),
-                ground.flatMap(found -> MarkAdvice.word(found, newest + 1)));
+                proposal,
+                waits ? List.of(vouch, Command.Raise.forWaitingChain(state.key(), floor)) : List.of(vouch));
     }
 
     /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
@@ -387,7 +437,9 @@ public final class RecoveryRule {
     }
 
     /** A planned pause becomes a complete one: the ledger cannot loosen a pause without a moment of none. */
-    private static Plan release(Facts facts, KeyState state, List<Command> first, Optional<String> operatorsWord) {
+    private static Plan release(Facts facts, Proposal proposal, List<Command> first) {
+        KeyState state = proposal.before.orElseThrow();
+        facts.claims().confirmedHeight().ifPresent(height -> proposal.requested = HeightRoundStep.endOf(height));
         List<Command> commands = new ArrayList<>(first);
         KeySelection key = new KeySelection.One(state.key());
         if (state.pausedForRecovery()) {
@@ -396,7 +448,7 @@ public final class RecoveryRule {
                     .<Command>map(pause -> new Command.Pause(key, pause))
                     .orElse(new Command.Resume(key)));
         }
-        return new Plan.Submit(commands, operatorsWord);
+        return judge(proposal, commands);
     }
 
     private static Plan unreadable(Facts facts, ChainProbe chain) {

@@ -1,7 +1,7 @@
 package io.raftkms.signer.marks.plan;
 
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
@@ -44,8 +44,15 @@ public record RenameRule(
         Optional<ChainDefinition> present,
         boolean inFile,
         Collection<KeyState> keys) {
-    /** What happens to the key under the new id, once the old chain is removed. */
-    public Plan plan() {
+    /** What happens to the key under the new id, once the old chain is removed. The gate judges that change later. */
+    enum Change {
+        NONE,
+        ENROL,
+        RAISE
+    }
+
+    /** @throws CommandException if the rename is refused */
+    Change change() {
         String newId = request.newId();
         Optional<KeyState> enrolled = key(wanted()).filter(key -> isMoved() && !key.sealed());
         if (enrolled.isPresent()) {
@@ -53,60 +60,58 @@ public record RenameRule(
         }
         for (KeyState key : keys) {
             if (key.key().chainId().equals(newId) && !isReturn()) {
-                return refuse(
+                throw refuse(
                         newId + " already has a mark, at " + key.mark().asMark() + "; nothing was changed",
                         addInstead());
             }
         }
         if (!isMoved() && !isReserved()) {
             if (inFile || present.filter(chain -> !chain.removed()).isPresent()) {
-                return refuse(
+                throw refuse(
                         "chain " + newId + " already exists",
                         Advice.of("Remove that chain first, or choose another id."));
             }
             if (old.removed()) {
-                return refuse(old.id() + " was removed", addInstead());
+                throw refuse(old.id() + " was removed", addInstead());
             }
             if (key(old).filter(KeyState::sealed).isPresent()) {
-                return refuse(
+                throw refuse(
                         "the key of " + old.id() + " is sealed, so another signer may have it",
                         Advice.of("Remove " + old.id() + ". ", addInstead()));
             }
         }
         if (isReturn()) {
-            return request.initialHeight() == null
-                    ? new Plan.Done()
-                    : refuse(
-                            newId + " already has a mark, at "
-                                    + key(wanted()).orElseThrow().mark().asMark()
-                                    + ", and its key is sealed; nothing was changed",
-                            Advice.of(
-                                    "To return to " + newId + ", run: ",
-                                    Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
+            if (request.initialHeight() == null) {
+                return Change.NONE;
+            }
+            throw refuse(
+                    newId + " already has a mark, at "
+                            + key(wanted()).orElseThrow().mark().asMark()
+                            + ", and its key is sealed; nothing was changed",
+                    Advice.of(
+                            "To return to " + newId + ", run: ",
+                            Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
         }
         // The old signer of a chain that was only prepared may still run, and may follow the chain to its new id.
         if (key(old).isEmpty() || request.initialHeight() == null) {
-            return new Plan.Done();
+            return Change.NONE;
         }
         if (key(old).filter(key -> !key.sealed())
                 .flatMap(KeyState::pause)
                 .filter(pause -> pause.fromHeight().isEmpty())
                 .isPresent()) {
-            return refuse(
+            throw refuse(
                     old.id() + " is paused, and renaming it to " + newId + " would end the pause",
                     Advice.of(
                             "Resume signing first, or take " + newId + " over after this command: ",
                             Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
         }
-        return new Plan.Submit(new Command.Enrol(wanted().key(), new Enrolment.NewChain(request.initialHeight())));
+        return Change.ENROL;
     }
 
     /** @throws CommandException if the rename is refused */
     public RenameReport report() {
-        Plan plan = plan();
-        if (plan instanceof Plan.Refuse refused) {
-            throw refused.toException();
-        }
+        Change change = change();
         Optional<KeyState> enrolled = key(wanted());
         return new RenameReport(
                 old,
@@ -122,12 +127,12 @@ public record RenameRule(
                         .map(key -> LedgerReport.Mark.of(key.mark()))
                         .orElse(null),
                 enrolled.isEmpty() && key(old).isPresent(),
-                plan instanceof Plan.Submit submit && submit.command() instanceof Command.Raise);
+                change == Change.RAISE);
     }
 
-    private Plan correction(KeyState key) {
+    private Change correction(KeyState key) {
         if (request.initialHeight() == null || !(key.enrolment() instanceof Enrolment.NewChain)) {
-            return new Plan.Done();
+            return Change.NONE;
         }
         HeightRoundStep first = HeightRoundStep.endOf(request.initialHeight() - 1);
         int order = first.compareTo(key.mark());
@@ -137,11 +142,11 @@ public record RenameRule(
                                 .filter(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN)
                                 .isPresent());
         if (order == 0 || (order < 0 && !unused)) {
-            return new Plan.Done();
+            return Change.NONE;
         }
         String id = request.newId();
         if (order < 0) {
-            return refuse(
+            throw refuse(
                     id + " is already enrolled above " + key.mark().asMark()
                             + ", and only the leader's terminal can lower a mark",
                     Advice.of(
@@ -155,11 +160,12 @@ public record RenameRule(
                             " && ",
                             Remedy.run("resume").chain(id)));
         }
-        return unused && key.doubt().stream().allMatch(doubt -> doubt.trust().allowsSigning())
-                ? new Plan.Submit(new Command.Raise(key.key(), new Enrolment.Floor(first, Optional.empty()), true))
-                : refuse(
-                        id + " is already in use at " + key.mark().asMark() + ", below the given initial height",
-                        Advice.of("Check initial_height in the genesis file."));
+        if (unused && Proposal.isTrusted(key)) {
+            return Change.RAISE;
+        }
+        throw refuse(
+                id + " is already in use at " + key.mark().asMark() + ", below the given initial height",
+                Advice.of("Check initial_height in the genesis file."));
     }
 
     /** Whether the key was sealed under the new id, as after a rename that is called off, and no key signs there. */
@@ -209,7 +215,7 @@ public record RenameRule(
                 Remedy.run("chain take-over").with(request.newId()).asOptional());
     }
 
-    private static Plan refuse(String why, Advice advice) {
-        return new Plan.Refuse(MessageCode.DEFINITION_REFUSED, why, advice);
+    private static CommandException refuse(String why, Advice advice) {
+        return new CommandException(MessageCode.DEFINITION_REFUSED, why, advice);
     }
 }

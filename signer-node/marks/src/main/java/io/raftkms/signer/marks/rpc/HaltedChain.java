@@ -4,6 +4,7 @@ import io.raftkms.signer.admin.calls.Poller;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -108,11 +109,21 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
         return votes;
     }
 
-    /** The first block of a chain has the time of the genesis file, which says nothing about the interval. */
     private static Duration interval(ChainRpc chain, NodeStatus newest) throws IOException, InterruptedException {
-        long older = Math.max(newest.height() - BLOCKS_FOR_INTERVAL, Math.max(1, newest.earliest()) + 1);
-        return older >= newest.height()
+        return interval(chain, newest.earliest(), newest.height(), newest.time());
+    }
+
+    /**
+     * The mean interval of the blocks up to one block. The first block of a chain has the time of the genesis file, which
+     * says nothing about the interval.
+     *
+     * @param earliest the oldest block that the node has
+     */
+    public static Duration interval(ChainRpc chain, long earliest, long block, Instant time)
+            throws IOException, InterruptedException {
+        long older = Math.max(block - BLOCKS_FOR_INTERVAL, Math.max(1, earliest) + 1);
+        return older >= block
                 ? SHORTEST_WATCH
-                : Duration.between(chain.commit(older).time(), newest.time()).dividedBy(newest.height() - older);
+                : Duration.between(chain.commit(older).time(), time).dividedBy(block - older);
     }
 }

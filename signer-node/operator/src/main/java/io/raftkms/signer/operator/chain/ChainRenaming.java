@@ -7,15 +7,16 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ExitReport;
 import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
-import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.RenameReport;
 import io.raftkms.signer.admin.api.RenameRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import java.util.List;
@@ -160,10 +161,10 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
     private LedgerReport.Mark raise(String publicKey) {
         HeightRoundStep mark = HeightRoundStep.endOf(first - 1);
         if (!run.dryRun()) {
+            Claim.NewMark claim = new Claim.HigherMark(Optional.of(mark));
             run.connection()
-                    .onLeader(
-                            AdminRoute.RAISE,
-                            RaiseRequest.of(newId, publicKey, mark, true).onWord(Optional.of(word())),
+                    .submit(
+                            SubmitRequest.of(newId, publicKey, claim, Statement.CHAIN_WAITS, Statement.IGNORE_RPC),
                             removal.command());
         }
         return LedgerReport.Mark.of(mark);
@@ -185,10 +186,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
             return LedgerReport.Mark.of(HeightRoundStep.endOf(first - 1));
         }
         EnrolmentReport report = run.connection()
-                .onLeader(
-                        AdminRoute.INIT,
-                        EnrolRequest.newChain(key.chainId(), key.publicKey().hex(), first),
-                        removal.command());
+                .submit(SubmitRequest.newChain(key.chainId(), key.publicKey().hex(), first), removal.command());
         Optional.ofNullable(report.note()).ifPresent(note -> run.say("note: " + note));
         return report.mark();
     }

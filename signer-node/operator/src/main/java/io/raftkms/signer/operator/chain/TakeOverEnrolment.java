@@ -48,8 +48,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class TakeOverEnrolment {
     /** The operator has not seen the questions about a halt in advance, so no option answers them. */
-    private final Set<Statement> suspectedHalt =
-            EnumSet.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
+    private final Set<Statement> suspectedHalt = EnumSet.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
 
     private final CommandRun run;
     private final String id;

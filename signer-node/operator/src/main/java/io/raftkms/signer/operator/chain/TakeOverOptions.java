@@ -95,7 +95,9 @@ public record TakeOverOptions(
                 "Run the command without options on a terminal, or answer with options. Stop the old signer permanently. "
                         + StopOrder.NODE_FIRST,
                 halt,
-                files.isEmpty() ? byHeight(command, waitsAt, newest, rejected) : byFiles(command, waitsAt, rejected),
+                files.isEmpty()
+                        ? byHeight(command, waitsAt, newest, rejected)
+                        : byFiles(command, files, waitsAt, rejected),
                 files.isEmpty() || !stateFiles.isEmpty()
                         ? Advice.NONE
                         : Advice.of(
@@ -129,16 +131,27 @@ public record TakeOverOptions(
                 alternatives);
     }
 
-    private Advice byFiles(Remedy command, OptionalLong waitsAt, boolean rejected) {
+    /** An override vouches for a height and finds none, so only a raise with the height can carry it. */
+    private Advice byFiles(Remedy command, List<Path> files, OptionalLong waitsAt, boolean rejected) {
         if (waitsAt.isEmpty() || !(rejected || states(Statement.IGNORE_RPC))) {
             return Advice.of(" " + StateImport.ONLY_THE_LAST + " Then run: ", command);
         }
+        Remedy raise = Remedy.run("state raise")
+                .chain(others.arguments().getFirst())
+                .withIf(publicKey != null, "--public-key", publicKey);
         return Advice.of(
                 rejected
                         ? " The key may have signed after the state file was written, so the file is no evidence. If the old signer has written a"
                                 + " newer file, give that file with --state instead. " + SigningTwice.TRY_RPC + "\n"
                         : "\n",
-                SigningTwice.beforeOverride(waitsAt.getAsLong()),
-                command.asOptional());
+                "Otherwise import the file first: ",
+                others.with("--old-signer-stopped")
+                        .withIf(!others.arguments().contains("--no-wait"), "--no-wait")
+                        .with("--state", files)
+                        .asOptional(),
+                "\nHEIGHT is the chain's newest block in a block explorer. "
+                        + SigningTwice.beforeOverride(waitsAt.getAsLong()),
+                raise.with("--height", Placeholder.HEIGHT, "--chain-waits", "--ignore-rpc")
+                        .asOptional());
     }
 }

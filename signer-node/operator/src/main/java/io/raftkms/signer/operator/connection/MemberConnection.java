@@ -10,8 +10,10 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.ChainSelection;
+import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ReloadReport;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -201,6 +203,15 @@ public final class MemberConnection implements AutoCloseable {
      */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Remedy command) {
         return onLeader(route, request, LEADER_WAIT, command);
+    }
+
+    /** Has the leader judge an intent, and carry it out. Without a plan, the leader may watch the chain for half a minute. */
+    public EnrolmentReport submit(SubmitRequest request, Remedy command) {
+        return onLeader(
+                request.onlyRaises() ? AdminRoute.SUBMIT_RAISE : AdminRoute.SUBMIT,
+                request,
+                AdminRoute.GROUP_CHANGE_LIMIT,
+                command);
     }
 
     /** @param limit how long the command itself may take */

@@ -18,6 +18,7 @@ import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SigningTwice;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.api.StopOrder;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
@@ -33,7 +34,6 @@ import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.rpc.ChainReading;
 import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -52,6 +52,9 @@ public final class MarkChange {
     private static final Set<MessageCode> CANNOT_PLAN =
             EnumSet.of(MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
 
+    private static final Set<Statement> DECLINED_BY_SCRIPTS = EnumSet.of(
+            Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE, Statement.ACCEPT_HALT, Statement.NOT_ROLLED_BACK);
+
     private final Environment environment;
     private final MemberConnection connection;
     private final Remedy command;
@@ -61,7 +64,7 @@ public final class MarkChange {
     private Optional<StateImport> files = Optional.empty();
     private boolean filesAreOffered;
     private Optional<TmkmsStateFiles> left = Optional.empty();
-    private Optional<Path> oldKey = Optional.empty();
+
     private Optional<String> nodeSteps = Optional.empty();
     private Optional<Function<PlanReport.Question, Advice>> scripted = Optional.empty();
 
@@ -124,9 +127,9 @@ public final class MarkChange {
 
     /** @throws CommandException if the plan is refused, or the operator does not confirm */
     public EnrolmentReport run(PlanRequest request) {
-        // A script is only warned of a halt.
+
         return new PlanLoop(new Session(), connection.poller())
-                .run(request.statingIf(!Terminal.isPresent(), Statement.ACCEPT_HALT));
+                .run(request.statingIf(!Terminal.isPresent(), Statement.NO_TERMINAL));
     }
 
     /** The first plan of a request. Prints nothing, and changes nothing. */
@@ -138,27 +141,21 @@ public final class MarkChange {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
                 left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
-        PlanReport plan = connection.call(AdminRoute.PLAN, request.finding(found, oldKey.filter(Files::exists)), PLAN);
-        if (plan.horcruxKey() == null || oldKey.isPresent()) {
-            return plan;
-        }
-        // Horcrux signs as long as it has this file. From now on, each plan learns whether the file still exists.
-        oldKey = Optional.of(environment.path(Path.of(plan.horcruxKey())));
-        return oldKey.filter(Files::exists).isPresent() ? planOfMember(request) : plan;
+        return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
     }
 
     /**
      * As {@link #run}, for a request that the leader can check alone. If the member cannot plan, because it
-     * lacks the key, the call goes to the leader without a plan.
+     * lacks the key, the request goes to the leader without a plan.
      */
-    public EnrolmentReport runOrSend(PlanRequest request, PlanReport.Call call) {
+    public EnrolmentReport runOrSend(PlanRequest request) {
         try {
             return run(request);
         } catch (CommandException failed) {
             if (!CANNOT_PLAN.contains(failed.failures().get(0).code())) {
                 throw failed;
             }
-            return send(call);
+            return send(new SubmitRequest(request, null));
         }
     }
 
@@ -213,23 +210,8 @@ public final class MarkChange {
         }
     }
 
-    private EnrolmentReport send(PlanReport.Call call) {
-        if (call.enrol() != null) {
-            return connection.onLeader(AdminRoute.INIT, call.enrol(), command);
-        }
-        if (call.importing() != null) {
-            return connection.onLeader(AdminRoute.IMPORT, call.importing(), command);
-        }
-        MarkReport raised = connection.onLeader(AdminRoute.RAISE, call.raise(), command);
-        return new EnrolmentReport(
-                raised.chainId(),
-                raised.publicKey(),
-                raised.mark(),
-                EnrolmentReport.RAISE,
-                true,
-                raised.already(),
-                null,
-                raised.note());
+    private EnrolmentReport send(SubmitRequest request) {
+        return connection.submit(request, command);
     }
 
     private void once(String line) {
@@ -302,6 +284,17 @@ public final class MarkChange {
         return question.confirms(Statement.NEVER, prompt) ? Statement.NEVER : "";
     }
 
+    private static String askWhetherNeverAbove(long height) {
+        TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--not-rolled-back");
+        question.console()
+                .printf(
+                        "Only the old signer's state file shows how far the key has signed. If you have that file, or if the"
+                                + " chain was rolled back or restarted since the key's last vote, press Enter.%n");
+        String prompt = "Type \"" + Statement.NEVER + "\" if you know that the key has never signed above height "
+                + height + ": ";
+        return question.confirms(Statement.NEVER, prompt) ? Statement.NEVER : "";
+    }
+
     private static String askHaltedHeight(long height) {
         TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, "--yes");
         question.console()
@@ -326,8 +319,6 @@ public final class MarkChange {
             }
             PlanReport plan = planOfMember(request);
             plan.notes().forEach(MarkChange.this::once);
-            oldKey.filter(file -> !Files.exists(file) && !Files.notExists(file))
-                    .ifPresent(file -> once("warning: this user cannot check whether Horcrux still has " + file));
             if (plan.failure() != null && !plan.waits()) {
                 throw connection.explained(plan.failure().toException(), command);
             }
@@ -348,13 +339,14 @@ public final class MarkChange {
                 case ALREADY_STOPPED -> askWhetherAlreadyStopped();
                 case NO_STATE_FILE -> askWhetherFileIsLost();
                 case NEVER_SIGNED -> askWhetherNeverSigned(plan.question().height());
+                case NOT_ROLLED_BACK -> askWhetherNeverAbove(plan.question().height());
                 case CHAIN_HEIGHT ->
                     earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
                             .ask("Look up the chain's height in a block explorer, and type it: "));
                 case HALTED_HEIGHT -> askHaltedHeight(plan.question().height());
                 case ACCEPT_HALT -> {
                     ChainReading.askToAcceptHalt();
-                    yield "";
+                    yield Statement.CONTINUE;
                 }
                 case WATCH_BLOCKS -> {
                     files.orElseThrow().watch(plan.result());
@@ -370,10 +362,10 @@ public final class MarkChange {
             say.accept("Not accepted: " + why + ". To end the command, press Enter.");
         }
 
-        /** Declines a question that only offers another way, and ends the command at any other question. */
+        /** Declines an offer or an override, so that the plan's refusal says what to do. Any other question ends the command. */
         private String withoutTerminal(PlanReport.Question question) {
             Statement statement = Statement.valueOf(question.statement());
-            if (statement == Statement.ALREADY_STOPPED || statement == Statement.NO_STATE_FILE) {
+            if (DECLINED_BY_SCRIPTS.contains(statement)) {
                 return "";
             }
             boolean ofHalt = isAboutHalt(statement);
@@ -409,9 +401,8 @@ public final class MarkChange {
         }
 
         @Override
-        public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {
-            EnrolmentReport report = send(call);
-            return call.raise() != null && files.isPresent() ? before.at(report.mark()) : report;
+        public EnrolmentReport submit(SubmitRequest request) {
+            return send(request);
         }
     }
 }

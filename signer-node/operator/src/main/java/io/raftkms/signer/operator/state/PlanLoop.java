@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import java.time.Duration;
@@ -39,8 +40,7 @@ final class PlanLoop {
         /** Tells the operator why the last answer does not count. The question is then asked again. */
         void reject(String why);
 
-        /** Returns the result so far. */
-        EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before);
+        EnrolmentReport submit(SubmitRequest request);
     }
 
     PlanLoop(Dialog dialog, Poller poller) {
@@ -54,24 +54,27 @@ final class PlanLoop {
      */
     EnrolmentReport run(PlanRequest first) {
         Answered answered = answered(first);
-        EnrolmentReport result = answered.plan().result();
         if (first.dryRun()) {
-            return result.notDone();
+            return answered.plan().result().notDone();
         }
-        boolean begun = false;
         try {
-            for (PlanReport.Call call : answered.plan().calls()) {
-                result = dialog.submit(call, result);
-                begun = true;
-            }
-            return result;
+            return submit(answered);
         } catch (CommandException failed) {
-            if (!begun && failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN) {
+            if (failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN) {
                 throw failed;
             }
-            return result.at(
-                    repeat(answered.request().at(Stage.REPETITION), failed).mark());
+            return answered.plan()
+                    .result()
+                    .at(repeat(answered.request().at(Stage.REPETITION), failed).mark());
         }
+    }
+
+    private EnrolmentReport submit(Answered answered) {
+        PlanReport plan = answered.plan();
+        return plan.cleared() == null
+                ? plan.result()
+                : dialog.submit(new SubmitRequest(
+                        answered.request().forKey(plan.result().publicKey()), plan.cleared()));
     }
 
     /** A refusal is not final now: the first attempt may have had an effect that this member does not show yet. */
@@ -79,12 +82,7 @@ final class PlanLoop {
         Poller.Wait wait = poller.start(NEXT_LEADER);
         while (wait.again()) {
             try {
-                PlanReport plan = answered(request).plan();
-                EnrolmentReport result = plan.result();
-                for (PlanReport.Call call : plan.calls()) {
-                    result = dialog.submit(call, result);
-                }
-                return result;
+                return submit(answered(request));
             } catch (CommandException again) {
                 first.addSuppressed(again);
             }
@@ -94,7 +92,7 @@ final class PlanLoop {
 
     /**
      * Whether the plan is worth requesting again. That includes the question whether the old signer has stopped: the
-     * planner asks it when RPC fails, and RPC may fail only because a relay has just received the chain.
+     * gate asks it when RPC fails, and RPC may fail only because a relay has just received the chain.
      */
     private static boolean mayPass(PlanReport plan) {
         return plan.question() == null
