@@ -115,7 +115,7 @@ final class AdviceScene {
     Intent intent(Claim claim, Set<Statement> stated) {
         boolean takeOver = !(claim instanceof Claim.HigherMark);
         return new Intent(world.fixtures.key, claim, takeOver, Stage.PREPARATION, stated, Map.of())
-                .statingIf(!terminal, Statement.ACCEPT_HALT);
+                .statingIf(!terminal, Statement.NO_TERMINAL);
     }
 
     Plan plan(Claim claim, Set<Statement> stated) {

@@ -18,12 +18,13 @@ import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.ConfirmationRule;
 import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
-import io.raftkms.signer.marks.plan.Planner;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -107,7 +108,7 @@ final class Operator {
     /** The old signer still runs, so the plan must object before the question that stops it. */
     void takeOverWrongKey() {
         KeyId wrong = world.fixtures.wrongKey;
-        Planned planned = Planner.plan(
+        Planned planned = Gate.plan(
                 Intent.takeOver(wrong, new Claim.ChainHeight(Optional.empty())), facts(world.rpc.probe(wrong, false)));
         // To an independent node, a wrong key looks like that of a jailed validator.
         String address = ConsensusAddress.of(wrong.publicKey()).hex();
@@ -187,7 +188,7 @@ final class Operator {
     }
 
     Plan confirm() {
-        return run("state confirm", Intent.of(key, new Claim.Confirmation()), false);
+        return submissions.run("state confirm", false, repeated -> ConfirmationRule.plan(key, world.leader.state()));
     }
 
     Plan upgrade() {
@@ -198,7 +199,10 @@ final class Operator {
     Plan lower() {
         HeightRoundStep to = Collections.max(List.of(endOfNewest(), world.highestSigned()));
         world.overrideFiles();
-        return submit("state lower", new Command.Lower(key, to, true, "the chain was reset"));
+        Optional<String> refusal = world.leader.submit(new Command.Lower(key, to, true, "the chain was reset"));
+        world.note("state lower: " + refusal.orElse("done"));
+        return refusal.<Plan>map(why -> new Plan.Refuse(MessageCode.LOWER_REFUSED, why))
+                .orElseGet(Plan.Done::new);
     }
 
     Plan recover(boolean chainWaits, boolean givesHeight) {
@@ -215,7 +219,7 @@ final class Operator {
         Function<OptionalLong, Plan> rule = confirmed -> RecoveryRule.plan(
                 new RecoveryRule.Facts(
                         old,
-                        world.leader.state(),
+                        world.leader.ledger,
                         true,
                         Optional.empty(),
                         new RecoveryRule.Claims(chainWaits, givesHeight ? newest : OptionalLong.empty(), confirmed),
@@ -277,8 +281,8 @@ final class Operator {
         return !careful || world.watchForStall();
     }
 
-    private Plan submit(String name, Command command) {
-        return submissions.run(name, false, repeated -> new Plan.Submit(command));
+    private Plan submit(String name, Command.Ungated command) {
+        return submissions.run(name, false, repeated -> Gate.pass(command));
     }
 
     /**
@@ -380,11 +384,11 @@ final class Operator {
     }
 
     private Plan answered(Intent intent, Reading chain) {
-        Planned planned = Planner.plan(intent, facts(chain.probe));
+        Planned planned = Gate.plan(intent, facts(chain.probe));
         Plan plan = planned.plan();
         if (!(plan instanceof Plan.Ask ask)) {
-            boolean overrides =
-                    plan instanceof Plan.Submit submit && submit.operatorsWord().isPresent();
+            boolean overrides = plan instanceof Gate.Cleared submit
+                    && submit.operatorsWord().isPresent();
             Violation.require(!overrides || choseOverride(intent), "an override is chosen");
             usedOverride |= overrides;
             Optional<Long> given = intent.claim() instanceof Claim.HigherMark higher
@@ -405,14 +409,18 @@ final class Operator {
     }
 
     private Plan plan(Intent intent, Reading chain) {
-        return Planner.plan(intent, facts(chain.probe)).plan();
+        return Gate.plan(intent, facts(chain.probe)).plan();
     }
 
     /** Does what a question asks for, and returns the true answer; empty if the operator has to decline. */
     private Optional<String> reply(Plan.Ask ask, Reading chain) {
         if (desk.filter(at -> !at.terminal()).isPresent()) {
             return Optional.of("")
-                    .filter(any -> Set.of(Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE, Statement.ACCEPT_HALT)
+                    .filter(any -> Set.of(
+                                    Statement.ALREADY_STOPPED,
+                                    Statement.NO_STATE_FILE,
+                                    Statement.ACCEPT_HALT,
+                                    Statement.NOT_ROLLED_BACK)
                             .contains(ask.statement()));
         }
         return switch (ask.statement()) {
@@ -421,7 +429,7 @@ final class Operator {
                     world.stopFileSigner();
                     chain.renew();
                 }
-                yield Optional.of("yes");
+                yield Optional.of(Statement.STOPPED);
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
             case NO_STATE_FILE ->
@@ -431,7 +439,9 @@ final class Operator {
             case NEVER_SIGNED ->
                 Optional.of(Statement.NEVER).filter(any -> careful && hasNoOpenVoteAbove(HeightRoundStep.ZERO));
             case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.openHeight()));
-            case ACCEPT_HALT -> Optional.of("").filter(any -> isShownAboveChain());
+            case ACCEPT_HALT -> Optional.of(Statement.CONTINUE).filter(any -> isShownAboveChain());
+            case NOT_ROLLED_BACK ->
+                Optional.of(world.highestSigned().height() <= world.chain.openHeight() ? Statement.NEVER : "");
             default -> Optional.empty();
         };
     }
@@ -477,6 +487,7 @@ final class Operator {
                 Optional.empty(),
                 world.now,
                 world.shown(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -6,6 +6,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Plan;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +103,7 @@ final class Submissions {
     private Plan carryOut(Plan first, Planning command, boolean untilDone, boolean repeated, int limit) {
         entries = 0;
         Plan plan = first;
-        while (plan instanceof Plan.Submit submit) {
+        while (plan instanceof Gate.Cleared submit) {
             for (Command entry : submit.commands()) {
                 if (entries == limit) {
                     return new Plan.Refuse(MessageCode.OUTCOME_UNKNOWN, "killed after entry " + limit);

@@ -30,8 +30,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TakeOverModel {
-    private static final Set<Statement> SUSPECTED_HALT =
-            Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS, Statement.SUSPECTED_HALT);
+    private static final Set<Statement> SUSPECTED_HALT = Set.of(Statement.OLD_SIGNER_STOPPED, Statement.CHAIN_WAITS);
 
     private final AdviceScene scene;
     private final AdviceConditions conditions;

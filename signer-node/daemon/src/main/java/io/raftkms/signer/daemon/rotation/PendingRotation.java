@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.rotation;
 
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -35,6 +34,9 @@ final class PendingRotation {
 
     private static final long LAG_CHECK_MILLIS = 25;
 
+    /** @param usedElsewhere whether the last commit already has a signature of the new key */
+    record Due(boolean usedElsewhere) {}
+
     private final KeyId old;
     private final KeyId next;
     private final Supplier<Optional<ChainRpc>> reader;
@@ -59,12 +61,12 @@ final class PendingRotation {
     }
 
     /**
-     * The log entry, if the rotation is due. Blocks.
+     * Present if the rotation is due. Blocks.
      *
      * @param reached the height of the old key's mark
      * @param afterBlock whether the validator node has probably just finished that height
      */
-    Optional<Command.Rotate> due(long reached, boolean afterBlock) throws InterruptedException {
+    Optional<Due> due(long reached, boolean afterBlock) throws InterruptedException {
         try {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
@@ -77,10 +79,10 @@ final class PendingRotation {
                         "Look up in a block explorer which validator has the new key");
                 return Optional.empty();
             }
-            Optional<Command.Rotate> due = Optional.empty();
+            Optional<Due> due = Optional.empty();
             if (set.contains(address(next))) {
                 boolean used = chain.commit(set.height() - 1).signers().contains(address(next));
-                due = Optional.of(new Command.Rotate(old, next.publicKey(), used));
+                due = Optional.of(new Due(used));
             }
             obstacle = Optional.empty();
             return due;

@@ -4,10 +4,17 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.daemon.calls.LeaderAppend;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.AppendReply;
+import io.raftkms.signer.marks.evidence.RpcProbe;
+import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.Gate;
+import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.signing.peer.PeerService;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -44,7 +51,15 @@ public final class RotationEntries implements PeerService<Command.Rotate, Append
      *
      * @return false if the time is over
      */
-    boolean commit(Command.Rotate command, Duration limit) throws RefusedException, InterruptedException {
+    boolean commit(KeyId old, KeyId next, boolean usedElsewhere, Duration limit)
+            throws RefusedException, InterruptedException {
+        ChainProbe unread = RpcProbe.of(next, RpcAddresses.NONE, Clock.systemUTC());
+        Plan plan = Gate.rotation(member.ledger(), unread, old, next, usedElsewhere);
+        if (plan instanceof Plan.Refuse refused) {
+            throw new RefusedException(refused.failure().detail());
+        }
+        Command.Rotate command =
+                (Command.Rotate) plan.requireCleared().orElseThrow().commands().getFirst();
         long deadline = nanoTime.getAsLong() + limit.toNanos();
         boolean taken = false;
         while (!member.ledger().hasRotated(command.key(), command.successor())) {

@@ -3,7 +3,6 @@ package io.raftkms.signer.daemon.rotation;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -137,7 +136,7 @@ public final class RotationWatch {
         run(
                 one,
                 () -> {
-                    Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
+                    Optional<PendingRotation.Due> due = one.rotation.due(reached(one), true);
                     readInTime.complete(true);
                     state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
                     updateDefinition(one);
@@ -173,7 +172,7 @@ public final class RotationWatch {
     private void check(Watched one) throws InterruptedException {
         if (signs(one)) {
             long began = nanoTime.getAsLong();
-            Optional<Command.Rotate> due = one.rotation.due(reached(one), false);
+            Optional<PendingRotation.Due> due = one.rotation.due(reached(one), false);
             one.slow = nanoTime.getAsLong() - began > READ.toNanos() / 2;
             if (due.isPresent() && one.wasDue) {
                 rotate(one, due.get());
@@ -195,9 +194,11 @@ public final class RotationWatch {
                 .toList();
     }
 
-    private RotationState rotate(Watched one, Command.Rotate command) throws InterruptedException {
+    private RotationState rotate(Watched one, PendingRotation.Due due) throws InterruptedException {
+        KeyId old = one.rotation.old();
+        KeyId next = one.rotation.next();
         try {
-            if (!entries.commit(command, COMMIT)) {
+            if (!entries.commit(old, next, due.usedElsewhere(), COMMIT)) {
                 return RotationState.DUE;
             }
         } catch (RotationEntries.RefusedException e) {
@@ -206,9 +207,9 @@ public final class RotationWatch {
         }
         LOG.info(
                 "chain {}: the chain has changed keys; {} is sealed, and {} now signs",
-                command.key().chainId(),
-                PendingRotation.address(command.key()),
-                PendingRotation.address(command.successorId()));
+                old.chainId(),
+                PendingRotation.address(old),
+                PendingRotation.address(next));
         return RotationState.DONE;
     }
 

@@ -117,7 +117,10 @@ final class MarkChecks {
             boolean atHalt = proposal.opening.isPresent() && state.equals(states.getLast());
             boolean signsAtOnce =
                     !state.paused() && Proposal.isTrusted(state) && !proposal.before.equals(Optional.of(state));
-            if (atHalt || signsAtOnce) {
+            // Nobody has stated that the previous signer is stopped, and such a vote may show that it runs.
+            boolean besideSigner =
+                    proposal.enters() && proposal.source == Proposal.Source.HEIGHT && !proposal.replacesSigner;
+            if (atHalt || signsAtOnce || besideSigner) {
                 OpenVotes votes = proposal.chain.openVotes();
                 Optional<OpenVotes.Vote> above = (atHalt
                                 ? votes.highestAtHalt(proposal.floor())
@@ -175,11 +178,14 @@ final class MarkChecks {
                         ? Optional.of(height)
                         : proposal.guards.haltedAt().map(first -> first - 1));
         boolean proven = proposal.file.filter(ChosenFile::provesItsPosition).isPresent();
-        if (newest.isPresent() || proven || proposal.facts.observed().isPresent()) {
+        if (proposal.rpcHeight().isPresent()
+                || proven
+                || proposal.facts.observed().isPresent()) {
             return newest.map(height -> new Finding.FarAboveChain(height, true));
         }
         // A state file is expected above the mark of a key that does not sign here.
         Optional<KeyState> current = proposal.before.filter(state -> !state.sealed()
+                && state.mark().height() > 0
                 && (proposal.source != Proposal.Source.STATE_FILE
                         || (!state.paused() && state.doubt().isEmpty())));
         Holders holders = proposal.facts.holders().get();

@@ -199,7 +199,10 @@ final class WaitingChain {
         return switch (ground) {
             case Ground.StateFile _, Ground.Settled _ -> false;
             case Ground.OperatorsWord _ ->
-                givenFile().filter(last -> open <= OpenVotes.heightAfter(last)).isEmpty();
+                !proposal.has(Statement.NEVER_USED_ELSEWHERE)
+                        && givenFile()
+                                .filter(last -> open <= OpenVotes.heightAfter(last))
+                                .isEmpty();
             case Ground.NetworkHeard _, Ground.Missing _ -> true;
         };
     }

@@ -105,7 +105,7 @@ class RecoveryRuleTest {
         held = List.of();
 
         LedgerState empty = ledger;
-        List<Command> commands = ((Plan.Submit) plan(CONFIRMED)).commands();
+        List<Command> commands = ((Gate.Cleared) plan(CONFIRMED)).commands();
         for (int done = 1; done <= commands.size(); done++) {
             ledger = empty;
             commands.subList(0, done).forEach(this::apply);
@@ -196,7 +196,7 @@ class RecoveryRuleTest {
         chain.halted = true;
         run(Claims.NONE);
         LedgerState enrolled = ledger;
-        List<Command> commands = ((Plan.Submit) plan(WAITS)).commands();
+        List<Command> commands = ((Gate.Cleared) plan(WAITS)).commands();
         for (int done = 1; done <= commands.size(); done++) {
             ledger = enrolled;
             commands.subList(0, done).forEach(this::apply);
@@ -296,11 +296,11 @@ class RecoveryRuleTest {
         chain.heard = List.of();
 
         assertThat(((Plan.Wait) run(WAITS)).reason().code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
-        assertThat(((Plan.Submit) plan(new Claims(true, NEWEST, NEWEST))).operatorsWord())
+        assertThat(((Gate.Cleared) plan(new Claims(true, NEWEST, NEWEST))).operatorsWord())
                 .isPresent();
 
         chain.heard = List.of(ScriptedChain.OTHER);
-        assertThat(((Plan.Submit) plan(WAITS)).operatorsWord()).isEmpty();
+        assertThat(((Gate.Cleared) plan(WAITS)).operatorsWord()).isEmpty();
     }
 
     @Test
@@ -321,7 +321,7 @@ class RecoveryRuleTest {
         return RecoveryRule.plan(
                 new Facts(
                         old,
-                        ledger.key(old.key()),
+                        ledger,
                         held.contains(old.key()),
                         Optional.of(NEXT).filter(held::contains),
                         claims,
@@ -330,7 +330,7 @@ class RecoveryRuleTest {
     }
 
     private Plan run(Claims claims) {
-        for (int plans = 0; plans < 3 && plan(claims) instanceof Plan.Submit submit; plans++) {
+        for (int plans = 0; plans < 3 && plan(claims) instanceof Gate.Cleared submit; plans++) {
             submit.commands().forEach(this::apply);
         }
         return plan(claims);

@@ -1,7 +1,10 @@
 package io.raftkms.signer.marks.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
@@ -27,19 +30,16 @@ class RenameRuleTest {
         ChainDefinition reservation = rule(1, OLD, null, KEY).report().reservation();
         ChainDefinition changed = new ChainDraft(OLD).guessVotes(true).definition();
 
-        assertThat(rule(1, OLD, null, KEY.closed()).plan()).isInstanceOf(Plan.Refuse.class);
-        assertThat(rule(1, OLD, reservation.withRemoved(true), KEY.closed()).plan())
-                .isInstanceOf(Plan.Refuse.class);
+        assertRefused(rule(1, OLD, null, KEY.closed()));
+        assertRefused(rule(1, OLD, reservation.withRemoved(true), KEY.closed()));
         assertThat(rule(1, changed, reservation, KEY.closed()).report().wanted())
                 .isEqualTo(changed.withId("new"));
     }
 
     @Test
     void aPreparedOrPausedKeyIsNotEnrolled() {
-        assertThat(rule(1, OLD, null).plan()).isEqualTo(new Plan.Done());
-        assertThat(rule(1, OLD, null, KEY.with(Optional.of(new Pause(OptionalLong.empty()))))
-                        .plan())
-                .isInstanceOf(Plan.Refuse.class);
+        assertThat(rule(1, OLD, null).change()).isEqualTo(RenameRule.Change.NONE);
+        assertRefused(rule(1, OLD, null, KEY.with(Optional.of(new Pause(OptionalLong.empty())))));
     }
 
     @Test
@@ -47,10 +47,18 @@ class RenameRuleTest {
         KeyState enrolled = KeyState.enrolled(NEW.key(), new Enrolment.NewChain(50));
         ChainDefinition removed = OLD.withRemoved(true);
 
-        assertThat(rule(50, removed, NEW, KEY.closed(), enrolled).plan()).isEqualTo(new Plan.Done());
+        assertThat(rule(50, removed, NEW, KEY.closed(), enrolled).change()).isEqualTo(RenameRule.Change.NONE);
         assertThat(rule(60, removed, NEW, KEY.closed(), enrolled).report().raises())
                 .isTrue();
-        assertThat(rule(40, removed, NEW, KEY.closed(), enrolled).plan()).isInstanceOf(Plan.Refuse.class);
+        assertRefused(rule(40, removed, NEW, KEY.closed(), enrolled));
+    }
+
+    private static void assertRefused(RenameRule rule) {
+        assertThatThrownBy(rule::change)
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        refused -> assertThat(refused.failures().getFirst().code())
+                                .isEqualTo(MessageCode.DEFINITION_REFUSED));
     }
 
     private static RenameRule rule(long initialHeight, ChainDefinition old, ChainDefinition present, KeyState... keys) {

@@ -1,10 +1,12 @@
 package io.raftkms.signer.marks.plan;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.security.Signature;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,16 @@ final class ScriptedChain implements ChainProbe {
     String nodeKey = OTHER;
     Map<String, Long> powers;
     HeightRoundStep signed;
+
+    /** Unless {@link #signed} is set, every commit up to this height has the key's vote. */
+    long votesUpTo;
+
     HeightRoundStep vote;
+    Duration interval = Duration.ofSeconds(6);
+
+    /** How long the chain was stopped after the key's last vote. */
+    Duration pause = Duration.ZERO;
+
     String needsKey;
     boolean halted;
     boolean unreadable;
@@ -74,7 +85,10 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
-        return read(signed == null ? null : new Signature(signed, false, newest, "first"));
+        HeightRoundStep last = signed == null && votesUpTo > 0
+                ? new HeightRoundStep(Math.min(votesUpTo, newest), 0, Step.PRECOMMIT)
+                : signed;
+        return read(last == null ? null : new Signature(last, false, newest, "first"));
     }
 
     @Override
@@ -130,6 +144,11 @@ final class ScriptedChain implements ChainProbe {
     @Override
     public Evidence<String> dependence() {
         return read(needsKey);
+    }
+
+    @Override
+    public Evidence<Pace> paceSince(long block) {
+        return read(new Pace(interval.multipliedBy(newest - block).plus(pause), interval));
     }
 
     @Override

@@ -31,7 +31,9 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.Claim;
-import io.raftkms.signer.admin.api.ImportRequest;
+import io.raftkms.signer.admin.api.HorcruxCosigners;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.SigningTwice;
@@ -55,8 +57,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The planner's tables, with the real ledger and a scripted chain. */
-class PlannerTest {
+/** The gate's dialogs, with the real ledger and a scripted chain. */
+class GateTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private static final String ADDRESS = ConsensusAddress.of(KEY.publicKey()).hex();
     private static final Claim FROM_CHAIN = new Claim.ChainHeight(Optional.empty());
@@ -70,7 +72,8 @@ class PlannerTest {
     private Holders holders = Holders.READY;
     private Optional<String> remoteLeader = Optional.empty();
     private Optional<ShownPosition> shown = Optional.empty();
-    private Optional<String> oldKey = Optional.empty();
+    private Optional<HorcruxCosigners> horcrux = Optional.empty();
+    private Optional<Observation> observed = Optional.empty();
     private long index;
 
     @BeforeEach
@@ -88,7 +91,8 @@ class PlannerTest {
     @ParameterizedTest
     @MethodSource("marksThatSignAtOnce")
     void guardsDependOnTheTrustAndNotOnTheCommand(Intent intent) {
-        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+        chain.votesUpTo = intent.claim().equals(NEW_CHAIN) ? 0 : 90;
+        assertThat(plan(intent)).isInstanceOf(Gate.Cleared.class);
 
         chain.signed = precommit(95);
         assertRefused(intent, MessageCode.MARK_BELOW_SIGNATURE);
@@ -98,7 +102,7 @@ class PlannerTest {
         assertRefused(intent, MessageCode.MARK_BELOW_SIGNATURE);
 
         chain.unreadable = true;
-        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(intent)).isInstanceOf(Gate.Cleared.class);
         assertThat(planned(intent).unchecked()).isPresent();
     }
 
@@ -115,7 +119,7 @@ class PlannerTest {
         chain.signed = precommit(100);
         Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, "100");
         chain.newest = 104;
-        intent = answer(intent, OLD_SIGNER_STOPPED, "");
+        intent = answer(intent, OLD_SIGNER_STOPPED, Statement.STOPPED);
         chain.unreadable = true;
         holders = new Holders(OBSTACLE, OBSTACLE, List.of(), List.of(), List.of());
 
@@ -129,6 +133,7 @@ class PlannerTest {
     @ParameterizedTest
     @CsvSource({"90, 120", "100, 120", "130, 130"})
     void typedHeightCanRaiseTheFloorButNeverLowersIt(String typed, long floor) {
+        chain.votesUpTo = 100;
         Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED), CHAIN_HEIGHT, typed + " ");
         chain.newest = 120;
 
@@ -140,6 +145,7 @@ class PlannerTest {
     @ParameterizedTest
     @CsvSource({"100, 89", "100, 111", "100, 99999999999999999999", "5, yes", "5, -1", "5, ''"})
     void answerThatIsNotCloseToTheChainsHeightIsRefused(long newest, String typed) {
+        chain.votesUpTo = 100;
         chain.newest = newest;
 
         assertRefused(answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, typed), MessageCode.NOT_CONFIRMED);
@@ -153,9 +159,9 @@ class PlannerTest {
             assertRefused(Intent.takeOver(KEY, claim), MessageCode.TAKE_OVER_REFUSED);
             assertRefused(Intent.takeOver(KEY, claim).at(Stage.DRY_RUN), MessageCode.TAKE_OVER_REFUSED);
             assertThat(plan(Intent.takeOver(KEY, claim, CHAIN_HEIGHT, OLD_SIGNER_STOPPED)))
-                    .isInstanceOf(Plan.Submit.class);
+                    .isInstanceOf(Gate.Cleared.class);
         }
-        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Gate.Cleared.class);
         assertThat(planned(Intent.takeOver(KEY, NEW_CHAIN)).notes())
                 .anyMatch(note -> note.sentence().contains(ADDRESS));
     }
@@ -175,8 +181,8 @@ class PlannerTest {
         holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of(), List.of());
 
         assertThat(plan(Intent.takeOver(KEY, FROM_CHAIN))).isInstanceOf(Plan.Wait.class);
-        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Plan.Submit.class);
-        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Gate.Cleared.class);
+        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
@@ -184,16 +190,19 @@ class PlannerTest {
         holders = new Holders(OBSTACLE, Optional.empty(), List.of(), List.of(), List.of());
 
         assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Wait.class);
-        assertThat(plan(Intent.of(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.of(KEY, NEW_CHAIN))).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
-    void takeOverByHeightOffersTheStateFileIfTheKeyIsAbsentAsAfterARollback() {
+    void takeOverByHeightNeedsTheStateFileOrAnOverrideIfTheKeyIsAbsentAsAfterARollback() {
+        chain.votesUpTo = 0;
         Intent intent = Intent.takeOver(KEY, FROM_CHAIN);
-        assertThat(planned(intent).notes())
-                .flatExtracting(Advice::remedies)
+        Plan.Refuse declined = (Plan.Refuse) plan(answer(intent, Statement.NOT_ROLLED_BACK, ""));
+        assertThat(declined.failure().advice().remedies())
                 .flatExtracting(Remedy::arguments)
                 .contains("--state");
+        assertThat(plan(answer(intent, Statement.NOT_ROLLED_BACK, Statement.NEVER)))
+                .isEqualTo(new Plan.Ask(CHAIN_HEIGHT, 100));
 
         chain.signed = precommit(100);
         assertThat(planned(intent).notes()).flatExtracting(Advice::remedies).isEmpty();
@@ -208,7 +217,7 @@ class PlannerTest {
         assertThat(refusal.failure().advice().remedies())
                 .flatExtracting(Remedy::arguments)
                 .contains("--state");
-        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
@@ -301,9 +310,11 @@ class PlannerTest {
         remoteLeader = Optional.of("b");
 
         assertRefused(intent, MessageCode.NOT_THE_LEADER);
-        assertRefused(intent.at(Stage.SUBMISSION), MessageCode.NOT_THE_LEADER);
+        observed = Optional.of(observation());
+        assertRefused(intent, MessageCode.NOT_THE_LEADER);
+        observed = Optional.empty();
         assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.NOT_THE_LEADER);
-        assertThat(plan(intent.at(Stage.DRY_RUN))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(intent.at(Stage.DRY_RUN))).isInstanceOf(Gate.Cleared.class);
 
         remoteLeader = Optional.empty();
         carryOut(intent);
@@ -316,7 +327,7 @@ class PlannerTest {
         Intent asked = Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS);
         assertRefused(answer(asked, HALTED_HEIGHT, "100"), MessageCode.HALT_NOT_CONFIRMED);
         Intent intent = answer(asked, HALTED_HEIGHT, "101");
-        apply(((Plan.Submit) plan(intent)).command());
+        apply(((Gate.Cleared) plan(intent)).commands().getFirst());
 
         carryOut(intent);
 
@@ -328,7 +339,7 @@ class PlannerTest {
     void chainThatWentOnWithTheKeysVotesEndsTheTakeOver() {
         chain.halted = true;
         Intent intent = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
-        apply(((Plan.Submit) plan(intent)).command());
+        apply(((Gate.Cleared) plan(intent)).commands().getFirst());
         chain.halted = false;
         chain.newest = 101;
         assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
@@ -355,7 +366,7 @@ class PlannerTest {
         Claim higher = new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(100)));
 
         assertRefused(Intent.of(KEY, higher, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
-        assertThat(plan(Intent.of(KEY, higher, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.of(KEY, higher, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
@@ -439,16 +450,13 @@ class PlannerTest {
     void takeOverWithoutRpcAsksForTheHeightBeforeTheStopAndNeedsNoOverride() {
         chain.hasRpc = false;
         chain.unreadable = true;
-        Intent intent = answer(answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, "");
+        Intent intent = answer(
+                answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, Statement.STOPPED);
 
         assertThat(word(intent)).isEmpty();
-        ImportRequest call =
-                PlanMessages.report(intent, planned(intent)).calls().get(0).importing();
-        assertThat(call.chainHeight()).isEqualTo(100);
-        assertThat(call.nodeConfirms()).isTrue();
-
-        carryOut(Intent.of(KEY, new Claim.ChainHeight(Optional.of(100L)), NO_STATE_FILE)
-                .at(Stage.SUBMISSION));
+        observed = planned(intent).observation();
+        chain.hasRpc = true;
+        carryOut(intent);
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
         assertThat(state().paused()).isFalse();
         assertThat(trust()).isEqualTo(MarkTrust.NONE);
@@ -457,9 +465,13 @@ class PlannerTest {
 
     @Test
     void leaderWithoutTheOperatorsRpcAddressLeavesTheMarkToRpc() {
+        chain.votesUpTo = 100;
+        Intent intent = Intent.takeOver(KEY, FROM_CHAIN, CHAIN_HEIGHT, OLD_SIGNER_STOPPED);
+        observed = planned(intent).observation();
         chain.hasRpc = false;
-
-        carryOut(Intent.of(KEY, new Claim.ChainHeight(Optional.of(100L))).at(Stage.SUBMISSION));
+        chain.unreadable = true;
+        carryOut(intent);
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
 
         assertThat(trust()).isEqualTo(MarkTrust.WITHOUT_FILE);
     }
@@ -474,25 +486,27 @@ class PlannerTest {
 
         Plan plan = plan(Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(typed)), OLD_SIGNER_STOPPED));
 
-        assertThat(plan).isInstanceOf(asks ? Plan.Ask.class : Plan.Submit.class);
+        assertThat(plan).isInstanceOf(asks ? Plan.Ask.class : Gate.Cleared.class);
     }
 
     @Test
     void scriptThatWouldCloseTheWaitingHeightIsRefusedBeforeTheEnrollment() {
+        chain.votesUpTo = 100;
         chain.halted = true;
         Claim halted = new Claim.ChainHeight(Optional.of(101L));
 
         assertRefused(
-                Intent.takeOver(KEY, halted, OLD_SIGNER_STOPPED, NO_STATE_FILE, Statement.ACCEPT_HALT),
+                Intent.takeOver(KEY, halted, OLD_SIGNER_STOPPED, NO_STATE_FILE, IGNORE_RPC),
                 MessageCode.CHAIN_NOT_WAITING);
     }
 
     @Test
     void heightFromBeforeARollbackCanBeTypedIfTheStateFileIsLost() {
+        chain.votesUpTo = 100;
         chain.halted = true;
         Intent lost = answer(Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED), NO_STATE_FILE, Statement.LOST);
 
-        carryOut(answer(answer(lost, CHAIN_HEIGHT, "160"), Statement.ACCEPT_HALT, ""));
+        carryOut(answer(answer(lost, CHAIN_HEIGHT, "160"), Statement.ACCEPT_HALT, Statement.CONTINUE));
 
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(160));
     }
@@ -522,11 +536,12 @@ class PlannerTest {
 
     @Test
     void lostStateFileLeadsToAMarkThatOnlyEvidenceOpens() {
+        chain.votesUpTo = 100;
         chain.needsKey = "it has half of the power";
         chain.halted = true;
         Intent lost = answer(Intent.takeOver(KEY, FROM_CHAIN), NO_STATE_FILE, Statement.LOST);
 
-        carryOut(answer(answer(lost, CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, ""));
+        carryOut(answer(answer(lost, CHAIN_HEIGHT, "100"), OLD_SIGNER_STOPPED, Statement.STOPPED));
 
         assertThat(trust()).isEqualTo(MarkTrust.NONE);
         Intent waits = Intent.of(KEY, END_OF_100, CHAIN_WAITS);
@@ -592,7 +607,7 @@ class PlannerTest {
                 .singleElement()
                 .satisfies(remedy -> assertThat(remedy.words())
                         .containsSequence("--height", "HEIGHT", "--chain-waits", "--ignore-rpc"));
-        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Gate.Cleared.class);
 
         chain.silentNodes.clear();
         carryOut(answer(detected, HALTED_HEIGHT, "101"));
@@ -605,7 +620,7 @@ class PlannerTest {
         Intent intent = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
 
         assertThat(planned(intent).notes()).anyMatch(note -> note.sentence().contains("node third"));
-        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(intent)).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
@@ -622,6 +637,7 @@ class PlannerTest {
 
     @Test
     void nodeWithoutPeersOpensNoHeightUntilItHearsTheOthers() {
+        chain.votesUpTo = 100;
         chain.halted = true;
         chain.heard = List.of();
 
@@ -635,6 +651,7 @@ class PlannerTest {
 
     @Test
     void stateFileBelowATypedMarkIsAGroundOnlyIfTheCommitsAgree() {
+        chain.votesUpTo = 98;
         chain.halted = true;
         chain.heard = List.of();
         carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
@@ -651,7 +668,9 @@ class PlannerTest {
         chain.unreadable = true;
         assertRefused(intent, MessageCode.WATCH_NOT_DONE);
         chain.hasRpc = false;
-        assertThat(word(answer(intent, NEVER_SIGNED, Statement.NEVER))).isPresent();
+        Intent asked = Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS);
+        assertThat(word(answer(answer(asked, NEVER_SIGNED, Statement.NEVER), HALTED_HEIGHT, "101")))
+                .isPresent();
     }
 
     @ParameterizedTest
@@ -662,16 +681,19 @@ class PlannerTest {
         if (imported) {
             carryOut(Intent.of(KEY, file(99), OLD_SIGNER_STOPPED));
         }
-        Set<Statement> script = Set.of(OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
-        Intent intent = new Intent(KEY, file(99), takeOver, Stage.PREPARATION, script, Map.of());
+        Set<Statement> stated = Set.of(OLD_SIGNER_STOPPED, CHAIN_WAITS);
+        Intent intent = new Intent(KEY, file(99), takeOver, Stage.PREPARATION, stated, Map.of());
 
         assertThat(plan(intent)).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
         assertThat(plan(intent.at(Stage.REPETITION))).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
         assertThat(planned(intent).notes()).anyMatch(note -> note.sentence().contains(SigningTwice.from(101)));
         assertRefused(answer(intent, NEVER_SIGNED, ""), MessageCode.HALT_NOT_CONFIRMED);
         assertRefused(answer(intent, NEVER_SIGNED, "yes"), MessageCode.HALT_NOT_CONFIRMED);
-        assertThat(word(answer(intent, NEVER_SIGNED, Statement.NEVER))).isPresent();
-        assertThat(word(intent.statingIf(true, IGNORE_RPC))).isPresent();
+        assertThat(word(answer(answer(intent, NEVER_SIGNED, Statement.NEVER), HALTED_HEIGHT, "101")))
+                .isPresent();
+        Intent overridden = intent.statingIf(true, IGNORE_RPC);
+        assertThat(word(answer(overridden, HALTED_HEIGHT, "101"))).isPresent();
+        assertRefused(overridden.statingIf(true, HALTED_HEIGHT), MessageCode.HALT_NOT_CONFIRMED);
     }
 
     @Test
@@ -687,7 +709,7 @@ class PlannerTest {
         haltWithoutRpcAt(101);
         Intent unused = Intent.of(
                 KEY, file(90), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT, Statement.NEVER_USED_ELSEWHERE);
-        assertThat(plan(unused)).isEqualTo(new Plan.Ask(NEVER_SIGNED, 101));
+        assertRefused(unused, MessageCode.HALT_NOT_CONFIRMED);
 
         carryOut(Intent.of(KEY, file(90), OLD_SIGNER_STOPPED));
         apply(new Command.Seal(KEY));
@@ -709,7 +731,7 @@ class PlannerTest {
     void haltThatOnlyTheCommandSuspectsNeedsTheOverrideForThatHeight() {
         haltWithoutRpcAt(101);
         apply(new Command.Enrol(KEY, floor(90)));
-        Intent suspected = Intent.of(KEY, DETECTED, CHAIN_WAITS, Statement.SUSPECTED_HALT);
+        Intent suspected = Intent.of(KEY, DETECTED, CHAIN_WAITS);
         Intent never = answer(suspected, NEVER_SIGNED, Statement.NEVER);
 
         assertThat(word(answer(never, HALTED_HEIGHT, "101"))).isPresent();
@@ -760,6 +782,7 @@ class PlannerTest {
 
     @Test
     void stateFileBelowAKnownVoteIsNoGround() {
+        chain.votesUpTo = 100;
         chain.halted = true;
         chain.heard = List.of();
         carryOut(Intent.of(KEY, new Claim.FirstMark(Claims.floor(new HeightRoundStep(101, 1, Step.PREVOTE)))));
@@ -789,7 +812,7 @@ class PlannerTest {
         apply(new Command.Enrol(KEY, new Enrolment.Floor(precommit(height), Optional.of(last.signBytes()))));
 
         assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS)))
-                .isInstanceOf(opens ? Plan.Submit.class : Plan.Refuse.class);
+                .isInstanceOf(opens ? Gate.Cleared.class : Plan.Refuse.class);
     }
 
     @Test
@@ -856,7 +879,7 @@ class PlannerTest {
         chain.hasRpc = hasRpc;
         chain.unreadable = unreadable;
         assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS)))
-                .isInstanceOf(hasRpc ? Plan.Submit.class : Plan.Ask.class);
+                .isInstanceOf(hasRpc ? Gate.Cleared.class : Plan.Ask.class);
 
         chain.linked = LinkedNodes.of(List.of("link-1", "link-2"));
 
@@ -877,9 +900,10 @@ class PlannerTest {
     @Test
     void leaderRefusesAVoteThatTheAskedMemberDidNotSee() {
         apply(new Command.Enrol(KEY, floor(90)));
+        Intent intent = Intent.of(KEY, END_OF_100, CHAIN_WAITS);
+        observed = Optional.of(planned(intent).observation().orElseThrow());
         chain.vote = precommit(101);
-
-        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS).at(Stage.SUBMISSION), MessageCode.MARK_BELOW_SIGNATURE);
+        assertRefused(intent, MessageCode.MARK_BELOW_SIGNATURE);
     }
 
     @Test
@@ -924,7 +948,8 @@ class PlannerTest {
         chain.hasRpc = hasRpc;
         chain.unreadable = unreadable;
 
-        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(height))).at(Stage.SUBMISSION));
+        chain.votesUpTo = 99;
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(height))));
 
         assertThat(state().paused()).isFalse();
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(trust);
@@ -934,7 +959,7 @@ class PlannerTest {
     void newChainNeedsNoAnswerOfANode() {
         chain.unreadable = true;
 
-        carryOut(Intent.of(KEY, NEW_CHAIN).at(Stage.SUBMISSION));
+        carryOut(Intent.of(KEY, NEW_CHAIN));
 
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
     }
@@ -943,7 +968,7 @@ class PlannerTest {
     void repeatedEnrolmentLiftsNoPauseButNamesTheCommand() {
         chain.unreadable = true;
         Intent intent = Intent.of(KEY, new Claim.FirstMark(floor(100)));
-        apply(((Plan.Submit) plan(intent)).command());
+        apply(((Gate.Cleared) plan(intent)).commands().getFirst());
 
         carryOut(intent);
         assertThat(state().paused()).isTrue();
@@ -957,6 +982,7 @@ class PlannerTest {
 
     @Test
     void typedMarkOnAHaltedChainSignsNothingUntilEveryNodeIsRead() {
+        chain.votesUpTo = 100;
         chain.halted = true;
         chain.thirdNodeIsSilent(true);
         carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
@@ -973,14 +999,14 @@ class PlannerTest {
     @Test
     void noTakeOverWhileHorcruxHasTheShard() {
         Intent stopped = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED);
-        oldKey = Optional.of("chain-1_shard.json");
+        horcrux = Optional.of(new HorcruxCosigners(List.of("a"), 2));
 
         assertThat(plan(Intent.takeOver(KEY, file(100)))).isEqualTo(new Plan.Ask(OLD_SIGNER_STOPPED));
-        assertThat(plan(stopped.at(Stage.DRY_RUN))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(stopped.at(Stage.DRY_RUN))).isInstanceOf(Gate.Cleared.class);
         assertRefused(stopped, MessageCode.OLD_SIGNER_HAS_KEY);
         assertRefused(Intent.takeOver(KEY, NEW_CHAIN), MessageCode.OLD_SIGNER_HAS_KEY);
 
-        oldKey = Optional.empty();
+        horcrux = Optional.of(new HorcruxCosigners(List.of("a", "c"), 2));
         carryOut(stopped);
     }
 
@@ -1006,7 +1032,7 @@ class PlannerTest {
         HeightRoundStep prevote = new HeightRoundStep(105, 0, Step.PREVOTE);
         shown = Optional.of(ShownPosition.of(prevote, "state.json"));
         Intent intent = Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(100L)), OLD_SIGNER_STOPPED);
-        apply(((Plan.Submit) plan(intent)).commands().getFirst());
+        apply(Command.Enrol.withoutFile(KEY, floor(104)));
         apply(new Command.Confirm(KEY, state().awaitsConfirmation().orElseThrow(), 102));
         assertThat(state().doubt()).isEmpty();
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(104));
@@ -1019,11 +1045,12 @@ class PlannerTest {
     @ParameterizedTest
     @MethodSource("marksFromAHeight")
     void greatLiftIsAskedForAndOnlyTheOverrideAvoidsIt(Intent intent) {
+        chain.votesUpTo = 100;
         shown = Optional.of(ShownPosition.of(precommit(900), "state.json"));
         LedgerState before = ledger;
 
-        assertRefused(intent.statingIf(true, Statement.ACCEPT_HALT), MessageCode.MARK_BELOW_SIGNATURE);
-        carryOut(answer(intent, Statement.ACCEPT_HALT, ""));
+        assertRefused(answer(intent, Statement.ACCEPT_HALT, ""), MessageCode.MARK_BELOW_SIGNATURE);
+        carryOut(answer(intent, Statement.ACCEPT_HALT, Statement.CONTINUE));
         assertThat(state().mark()).isEqualTo(precommit(900));
 
         ledger = before;
@@ -1042,7 +1069,7 @@ class PlannerTest {
 
         apply(new Command.Raise(KEY, floor(900)));
         apply(new Command.Lower(KEY, HeightRoundStep.endOf(100), true, "reset"));
-        assertThat(plan(waits)).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(waits)).isInstanceOf(Gate.Cleared.class);
     }
 
     @Test
@@ -1050,7 +1077,7 @@ class PlannerTest {
         Intent far = Intent.takeOver(KEY, file(26_000), OLD_SIGNER_STOPPED);
 
         assertThat(plan(far)).isEqualTo(new Plan.Ask(Statement.ACCEPT_HALT));
-        carryOut(answer(far, Statement.ACCEPT_HALT, ""));
+        carryOut(answer(far, Statement.ACCEPT_HALT, Statement.CONTINUE));
         assertThat(state().mark().height()).isEqualTo(26_000);
     }
 
@@ -1067,18 +1094,17 @@ class PlannerTest {
     }
 
     @Test
-    void raiseFarAboveTheChainIsRefusedAndWithoutItsHeightAskedFor() {
+    void raiseFarAboveTheChainNeedsConsentWithAndWithoutRpc() {
         apply(new Command.Enrol(KEY, floor(90)));
         Intent far = Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(111))));
 
         assertThat(plan(Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(110))))))
-                .isInstanceOf(Plan.Submit.class);
-        assertRefused(far.statingIf(true, Statement.ACCEPT_HALT), MessageCode.RAISE_REFUSED);
-        assertThat(plan(far.statingIf(true, Statement.IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
-        assertThat(plan(far.at(Stage.SUBMISSION))).isInstanceOf(Plan.Submit.class);
+                .isInstanceOf(Gate.Cleared.class);
+        assertRefused(answer(far, Statement.ACCEPT_HALT, ""), MessageCode.RAISE_REFUSED);
+        assertThat(plan(far.statingIf(true, Statement.IGNORE_RPC))).isInstanceOf(Gate.Cleared.class);
 
         chain.unreadable = true;
-        carryOut(answer(far, Statement.ACCEPT_HALT, ""));
+        carryOut(answer(far, Statement.ACCEPT_HALT, Statement.CONTINUE));
     }
 
     private Intent answer(Intent intent, Statement expected, String typed) {
@@ -1087,8 +1113,12 @@ class PlannerTest {
         return intent.answering(question, typed);
     }
 
+    private static Observation observation() {
+        return new Observation(true, 0, LedgerReport.Mark.of(HeightRoundStep.ZERO), false, null, null, null);
+    }
+
     private Optional<String> word(Intent intent) {
-        return ((Plan.Submit) plan(intent)).operatorsWord();
+        return ((Gate.Cleared) plan(intent)).operatorsWord();
     }
 
     private void assertRefused(Intent intent, MessageCode code) {
@@ -1100,7 +1130,7 @@ class PlannerTest {
     private void carryOut(Intent intent) {
         assertThat(plan(intent))
                 .isInstanceOfSatisfying(
-                        Plan.Submit.class, submit -> submit.commands().forEach(this::apply));
+                        Gate.Cleared.class, submit -> submit.commands().forEach(this::apply));
     }
 
     private Plan plan(Intent intent) {
@@ -1108,7 +1138,7 @@ class PlannerTest {
     }
 
     private Planned planned(Intent intent) {
-        return Planner.plan(
+        return Gate.plan(
                 intent,
                 new Facts(
                         ledger,
@@ -1119,7 +1149,8 @@ class PlannerTest {
                         remoteLeader,
                         Instant.EPOCH,
                         shown,
-                        oldKey));
+                        horcrux,
+                        observed));
     }
 
     private void sealAt(long height) {
