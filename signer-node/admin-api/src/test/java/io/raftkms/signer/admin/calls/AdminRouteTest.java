@@ -21,7 +21,9 @@ class AdminRouteTest {
                 GET /v1/certificates Void CertificateReport SOCKET NOBODY
                 GET /v1/process Void ProcessReport SOCKET NOBODY
                 GET /v1/drill/leader Void LeaderReport SOCKET NOBODY
-                POST /v1/state/plan PlanRequest PlanReport SOCKET NOBODY
+                POST /v1/marks/plan PlanRequest PlanReport SOCKET NOBODY
+                POST /v1/marks/submit SubmitRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
+                POST /v1/marks/raise SubmitRequest EnrolmentReport SOCKET ANY_MEMBER
                 POST /v1/state/shown OfKey OfKey SOCKET NOBODY
                 POST /v1/state/init EnrolRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/import ImportRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key

@@ -28,6 +28,7 @@ import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.PlanMessages;
 import io.vertx.ext.web.Router;
@@ -76,7 +77,7 @@ public final class PlanCommands implements RouteGroup {
         PreviousRelease.addRoutes(router, this::submit);
     }
 
-    private CompletableFuture<PlanReport> plan(PlanRequest request) {
+    CompletableFuture<PlanReport> plan(PlanRequest request) {
         boolean onlyRaises = request.wanted().claim() instanceof Claim.HigherMark;
         if (member.self().isWitness() && !onlyRaises && !request.dryRun()) {
             // The leader enforces this. Here it spares the operator the questions.

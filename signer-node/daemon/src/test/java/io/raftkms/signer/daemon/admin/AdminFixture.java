@@ -29,6 +29,7 @@ final class AdminFixture implements AutoCloseable {
     final Path socket;
     final ClusterView view;
     final LedgerCommands commands;
+    final TestPlans plans;
     final AdminServer server;
     private final Vertx vertx = AdminTransport.vertx();
 
@@ -40,11 +41,15 @@ final class AdminFixture implements AutoCloseable {
         view = TestParts.view(
                 member, "cluster-1", () -> facts, () -> List.of(KEY), () -> true, Duration.ofMillis(1500));
         commands = TestParts.ledgerCommands(member, view, () -> List.of(KEY));
+        plans = TestPlans.of(member, commands, directory);
         SignerMetrics metrics = new SignerMetrics();
         metrics.gauge(MetricFamily.LEADER.series(), () -> 1);
         PageRoutes page = new PageRoutes(member, new AnswersView(member, answers, List::of));
         server = AdminServer.of(
-                vertx, view, metrics, List.of(commands, new LeadershipCommands(member, view, null), page));
+                vertx,
+                view,
+                metrics,
+                List.of(commands, plans.commands(), new LeadershipCommands(member, view, null), page));
         member.answerStatus(FakeMember.B, AdminJson.bytes(facts));
         member.answerStatus(FakeMember.C, new byte[] {'?'});
         member.commitAtOnce();
@@ -61,7 +66,11 @@ final class AdminFixture implements AutoCloseable {
                 vertx,
                 view,
                 new SignerMetrics(),
-                List.of(new CommandForwarding(member, view), commands, new LeadershipCommands(member, view, null)));
+                List.of(
+                        new CommandForwarding(member, view),
+                        commands,
+                        plans.commands(),
+                        new LeadershipCommands(member, view, null)));
     }
 
     AdminClient client() {

@@ -9,14 +9,15 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.TransferException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.TransferReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -75,14 +76,22 @@ class AdminServerTest {
 
         admin.member.lead(1);
         assertThat(get(port, "/healthz/member").status()).isEqualTo(200);
-        admin.commands
-                .enrol(new EnrolRequest("chain-1", null, 1L, null, null, null))
-                .join();
+        admin.plans.submit(newChain("chain-1"));
         assertThat(get(port, "/readyz").status()).isEqualTo(200);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/state", "/v1/state/init", "/v1/state/import", "/v1/transfer", "/v1", "/nothing"})
+    @ValueSource(
+            strings = {
+                "/v1/state",
+                "/v1/state/init",
+                "/v1/state/import",
+                "/v1/marks/submit",
+                "/v1/marks/raise",
+                "/v1/transfer",
+                "/v1",
+                "/nothing"
+            })
     void readSideHasNothingThatChangesAnything(String path) throws Exception {
         int port = admin.server.listenHttp(LOOPBACK, 0);
         admin.member.lead(1);
@@ -187,11 +196,11 @@ class AdminServerTest {
     void enrolsOnceAndTellsThatItWasEnrolledBefore() {
         admin.server.listenSocket(admin.socket);
         admin.member.lead(1);
-        EnrolRequest request = new EnrolRequest("chain-1", null, null, 100L, null, null);
+        SubmitRequest request = TestPlans.init(HeightRoundStep.endOf(100));
 
         try (AdminClient client = admin.client()) {
-            EnrolmentReport first = client.post("/v1/state/init", request, EnrolmentReport.class);
-            EnrolmentReport second = client.post("/v1/state/init", request, EnrolmentReport.class);
+            EnrolmentReport first = client.call(AdminRoute.SUBMIT, request);
+            EnrolmentReport second = client.call(AdminRoute.SUBMIT, request);
             LedgerReport state = client.get("/v1/state", LedgerReport.class);
 
             assertThat(first.already()).isFalse();
@@ -216,15 +225,10 @@ class AdminServerTest {
             admin.member.lead(1);
             assertFails(() -> enrol(client, newChain("chain-2")), MessageCode.CHAIN_NOT_CONFIGURED);
             enrol(client, newChain("chain-1"));
+            assertFails(() -> enrol(client, TestPlans.newChain(7)), MessageCode.ENROLMENT_REFUSED);
             assertFails(
-                    () -> enrol(client, new EnrolRequest("chain-1", null, 7L, null, null, null)),
-                    MessageCode.ENROLMENT_REFUSED);
-            assertFails(
-                    () -> client.post(
-                            "/v1/state/import",
-                            new ImportRequest(
-                                    "chain-1", null, "{".getBytes(StandardCharsets.UTF_8), true, false, false),
-                            EnrolmentReport.class),
+                    () -> client.call(
+                            AdminRoute.SUBMIT, TestPlans.importing("{".getBytes(StandardCharsets.UTF_8), false)),
                     MessageCode.STATE_FILE_DAMAGED,
                     "text that is not JSON");
         }
@@ -252,13 +256,14 @@ class AdminServerTest {
         }
     }
 
-    @Test
-    void bodyThatDoesNotFitTheRouteIsRefusedAndNothingIsSubmitted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/state/init", "/v1/marks/submit", "/v1/marks/raise"})
+    void bodyThatDoesNotFitTheRouteIsRefusedAndNothingIsSubmitted(String path) throws Exception {
         admin.server.listenSocket(admin.socket);
         admin.member.lead(1);
 
-        for (String body : new String[] {"", "null", "nonsense", "[1]", "{\"chain_id\":{}}"}) {
-            RawHttp answer = RawHttp.over(admin.socket, "POST", "/v1/state/init", body);
+        for (String body : new String[] {"", "null", "nonsense", "[1]", "{\"chain_id\":{}}", "{\"intent\":{}}"}) {
+            RawHttp answer = RawHttp.over(admin.socket, "POST", path, body);
             assertThat(answer.status()).as(body).isEqualTo(400);
             assertThat(answer.text()).contains(MessageCode.USAGE.code());
         }
@@ -271,7 +276,7 @@ class AdminServerTest {
         admin.member.lead(1);
         String body = "{\"chain_id\":\"" + "x".repeat((int) AdminRoutes.MAX_BODY) + "\"}";
 
-        assertThat(RawHttp.over(admin.socket, "POST", "/v1/state/init", body).status())
+        assertThat(RawHttp.over(admin.socket, "POST", "/v1/marks/submit", body).status())
                 .isEqualTo(413);
         assertThat(admin.member.submitted).isEmpty();
     }
@@ -305,12 +310,12 @@ class AdminServerTest {
         }
     }
 
-    private static EnrolRequest newChain(String chainId) {
-        return new EnrolRequest(chainId, null, 1L, null, null, null);
+    private static SubmitRequest newChain(String chainId) {
+        return SubmitRequest.newChain(chainId, null, 1);
     }
 
-    private static EnrolmentReport enrol(AdminClient client, EnrolRequest request) {
-        return client.post("/v1/state/init", request, EnrolmentReport.class);
+    private static EnrolmentReport enrol(AdminClient client, SubmitRequest request) {
+        return client.call(AdminRoute.SUBMIT, request);
     }
 
     private <T> T transferring(Supplier<T> command, Consumer<CompletableFuture<MemberId>> end) {

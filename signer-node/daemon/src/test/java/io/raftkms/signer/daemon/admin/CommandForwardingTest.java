@@ -8,15 +8,17 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.api.EnrolRequest;
-import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.LowerRequest;
+import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.PauseRequest;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.TransferReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminReply;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.ForwardedCommand;
 import java.nio.file.Path;
@@ -116,7 +118,11 @@ class CommandForwardingTest {
     void leaderAsksNobody() {
         admin.member.lead(2);
 
-        client.post("/v1/state/init", new EnrolRequest("chain-1", null, 1L, null, null, null), EnrolmentReport.class);
+        PlanRequest intent = TestPlans.newChain(1).intent();
+        Observation seen = admin.plans.plan(intent).cleared();
+        admin.member.statusCalls.clear();
+
+        client.call(AdminRoute.SUBMIT, new SubmitRequest(intent, seen));
 
         assertThat(admin.member.submitted).hasSize(1);
         assertThat(admin.member.statusCalls)

@@ -1,5 +1,10 @@
 package io.raftkms.signer.daemon.admin;
 
+import static io.raftkms.signer.daemon.admin.TestPlans.importing;
+import static io.raftkms.signer.daemon.admin.TestPlans.init;
+import static io.raftkms.signer.daemon.admin.TestPlans.newChain;
+import static io.raftkms.signer.daemon.admin.TestPlans.raise;
+import static io.raftkms.signer.daemon.admin.TestPlans.stateFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +15,11 @@ import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
-import io.raftkms.signer.admin.api.EnrolRequest;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.PauseRequest;
-import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
@@ -25,16 +28,17 @@ import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Commands on a leader whose chain has signatures of the key up to block 90, and is at block 100. */
 @Timeout(60)
@@ -54,8 +58,11 @@ class ComparedMarksTest {
     @AutoClose
     private FakeNode node;
 
+    private TestPlans plans;
+
     @BeforeEach
-    void begin() throws IOException {
+    void begin(@TempDir Path directory) throws IOException {
+        plans = TestPlans.of(member, commands, directory);
         node = new FakeNode(CHAIN, ConsensusAddress.of(key.publicKey()).hex());
         node.makes(0);
         node.signedIn(height -> height <= 90, ComparedMarksTest::precommit, this::sign);
@@ -65,16 +72,13 @@ class ComparedMarksTest {
 
     @Test
     void whatWouldLetTheKeySignTwiceIsRefusedBeforeTheLedgerIsAsked() {
-        assertRefused(commands.enrol(new EnrolRequest(CHAIN, null, 1L, null, null, null)));
-        assertRefused(commands.enrol(new EnrolRequest(CHAIN, null, null, 50L, null, null)));
-        assertRefused(commands.importState(file(false)));
+        assertRefused(() -> plans.submit(newChain(1)));
+        assertRefused(() -> plans.submit(init(HeightRoundStep.endOf(50))));
+        assertRefused(() -> plans.submit(importing(stateFile(60), false)));
         assertThat(member.submitted).isEmpty();
         member.submit(new Command.FinalizeUpgrade(KnownVersions.newest())).join();
 
-        assertThat(commands.enrol(new EnrolRequest(CHAIN, null, null, 90L, null, null))
-                        .join()
-                        .note())
-                .doesNotContain("could not check");
+        assertThat(plans.submit(init(HeightRoundStep.endOf(90))).note()).doesNotContain("could not check");
         // No commit shows a prevote, so only the chain's next blocks open the heights above a typed mark.
         assertThat(member.ledger().keys().get(0).doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
     }
@@ -82,32 +86,25 @@ class ComparedMarksTest {
     @Test
     void keyThatIsEnrolledTooLowIsNeitherRaisedTooLittleNorResumed() {
         node.network("chain-2");
-        assertThat(commands.enrol(new EnrolRequest(CHAIN, null, null, 50L, null, null))
-                        .join()
-                        .note())
+        assertThat(plans.submit(init(HeightRoundStep.endOf(50))).note())
                 .contains("could not check for signatures from ", "on chain \"chain-2\"");
         assertThat(commands.resume(new ResumeRequest(CHAIN, null)).join().note())
                 .contains("could not check");
         node.network(CHAIN);
 
-        assertRefused(commands.resume(new ResumeRequest(null, null)));
-        assertRefused(commands.raise(new RaiseRequest(CHAIN, null, 89L, null, null, false)));
-        assertRefused(commands.importState(file(true)));
+        assertRefused(() -> commands.resume(new ResumeRequest(null, null)).join());
+        assertRefused(() -> plans.submit(raise(89)));
+        assertRefused(() -> plans.submit(importing(stateFile(60), true)));
         assertThat(commands.pause(new PauseRequest(CHAIN, null, null)).join().note())
                 .isNull();
 
-        commands.raise(new RaiseRequest(CHAIN, null, 90L, null, null, false)).join();
+        plans.submit(raise(90));
         assertThat(commands.resume(new ResumeRequest(CHAIN, null)).join().note())
                 .isNull();
     }
 
-    private static ImportRequest file(boolean raise) {
-        byte[] state = "{\"height\":\"60\",\"round\":0,\"step\":3}".getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest(CHAIN, null, state, false, raise, false);
-    }
-
-    private static void assertRefused(CompletableFuture<?> answer) {
-        assertThatThrownBy(answer::join).hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1");
+    private static void assertRefused(ThrowingCallable command) {
+        assertThatThrownBy(command).hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1");
     }
 
     private List<ChainSettings> chains() {

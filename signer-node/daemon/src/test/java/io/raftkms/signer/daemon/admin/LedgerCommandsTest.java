@@ -1,5 +1,8 @@
 package io.raftkms.signer.daemon.admin;
 
+import static io.raftkms.signer.daemon.admin.TestPlans.importing;
+import static io.raftkms.signer.daemon.admin.TestPlans.init;
+import static io.raftkms.signer.daemon.admin.TestPlans.newChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,12 +24,12 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainKey;
-import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.MemberPlaceBuilder;
@@ -65,10 +68,15 @@ class LedgerCommandsTest {
                     KeyType.ML_DSA_65, ByteString.copyFrom(new byte[KeyType.ML_DSA_65.publicKeyBytes()])));
 
     private final FakeMember member = new FakeMember();
-    private final LedgerCommands commands = commands(FIRST, OTHER_CHAIN);
+
+    @TempDir
+    private Path directory;
+
+    private TestPlans plans;
 
     @BeforeEach
     void lead() {
+        plans = plans(member, () -> FirstMarks.ANY, FIRST, OTHER_CHAIN);
         member.lead(1);
         member.commitAtOnce();
     }
@@ -81,53 +89,27 @@ class LedgerCommandsTest {
         "9223372036854775807,2147483647,precommit,9223372036854775807,2147483647,PRECOMMIT"
     })
     void floorIsWhereTheOperatorSaid(Long height, Integer round, String step, long h, int r, Step s) {
-        commands.enrol(new EnrolRequest("chain-1", null, null, height, round, step))
-                .join();
+        plans.submit(init(Arguments.position(height, round, step)));
 
         assertThat(enrolment()).isEqualTo(new Enrolment.Floor(new HeightRoundStep(h, r, s), Optional.empty()));
     }
 
     @Test
     void newChainBeginsAtItsInitialHeight() {
-        commands.enrol(new EnrolRequest("chain-1", null, 7L, null, null, null)).join();
+        plans.submit(newChain(7));
 
         assertThat(enrolment()).isEqualTo(new Enrolment.NewChain(7));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "1,5,,",
-        "1,,0,",
-        "1,,,prevote",
-        ",,,",
-        ",,1,prevote",
-        ",5,1,",
-        ",5,,prevote",
-        ",5,1,none",
-        ",5,1,PREVOTE",
-        ",5,-1,prevote",
-        ",0,,",
-        ",-1,,",
-        "0,,,",
-        "-5,,,"
-    })
-    void doubtfulRequestIsRefusedAndNothingIsEnrolled(Long initial, Long height, Integer round, String step) {
-        EnrolRequest request = new EnrolRequest("chain-1", null, initial, height, round, step);
-
-        assertThatThrownBy(() -> commands.enrol(request)).satisfies(failed -> assertCode(failed, MessageCode.USAGE));
-        assertThat(member.submitted).isEmpty();
-    }
-
     @Test
     void chainWithTwoKeysNeedsTheKeyNamed() {
-        LedgerCommands two = commands(FIRST, SECOND);
+        TestPlans two = plans(member, () -> FirstMarks.ANY, FIRST, SECOND);
         String hex = SECOND.publicKey().hex();
 
-        assertThatThrownBy(() -> two.enrol(new EnrolRequest("chain-1", null, 1L, null, null, null)))
+        assertThatThrownBy(() -> two.submit(newChain(1)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE))
                 .hasMessageContaining("--public-key");
-        two.enrol(new EnrolRequest("chain-1", hex.toUpperCase(Locale.ROOT), 1L, null, null, null))
-                .join();
+        two.submit(SubmitRequest.newChain("chain-1", hex.toUpperCase(Locale.ROOT), 1));
 
         assertThat(((Command.Enrol) member.lastSubmitted().command()).key()).isEqualTo(SECOND);
     }
@@ -145,8 +127,7 @@ class LedgerCommandsTest {
                         HexFormat.of().withUpperCase().formatHex(vote.toByteArray()))
                 .getBytes(StandardCharsets.UTF_8);
 
-        commands.importState(new ImportRequest("chain-1", null, file, false, false, false))
-                .join();
+        plans.submit(importing(file, false));
 
         assertThat(member.ledger().key(FIRST).map(KeyState::enrolment))
                 .contains(new Enrolment.Floor(new HeightRoundStep(5, 0, Step.PREVOTE), Optional.of(vote)));
@@ -156,8 +137,9 @@ class LedgerCommandsTest {
     void unknownOutcomeIsReportedAsSuch() {
         FakeMember silent = new FakeMember();
         silent.lead(1);
+        silent.answerFirstRelease();
         CompletableFuture<EnrolmentReport> report =
-                commands(silent, FIRST).enrol(new EnrolRequest("chain-1", null, 1L, null, null, null));
+                plans(silent, () -> FirstMarks.ANY, FIRST).commands().submit(newChain(1), false);
 
         silent.lastSubmitted().lose("no commit within 1 s");
 
@@ -171,11 +153,8 @@ class LedgerCommandsTest {
     void dryRunOfAnImportShowsTheFloorOnAnyMemberAndChangesNothing() {
         member.follow(FakeMember.B, 2);
 
-        EnrolmentReport report = commands.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), true, false, false))
-                .join();
+        EnrolmentReport report = plans.dryRun(importing(state("12", 3), false));
 
-        assertThat(report.done()).isFalse();
         assertThat(report.mark()).isEqualTo(new LedgerReport.Mark(12, 0, "precommit"));
         assertThat(report.note()).contains("only the position, without the last signature");
         assertThat(member.submitted).isEmpty();
@@ -185,15 +164,13 @@ class LedgerCommandsTest {
     void importIsForTheLeader() {
         member.follow(FakeMember.B, 2);
 
-        assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() -> plans.submit(importing(state("12", 3), false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
     }
 
     @Test
     void importEnrolsWithAFloorAtTheFilesPosition() {
-        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false))
-                .join();
+        plans.submit(importing(state("12", 2), false));
 
         assertThat(enrolment())
                 .isEqualTo(new Enrolment.Floor(new HeightRoundStep(12, 0, Step.PREVOTE), Optional.empty()));
@@ -201,8 +178,7 @@ class LedgerCommandsTest {
 
     @Test
     void stateFileOfHeightZeroIsRefused() {
-        assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
+        assertThatThrownBy(() -> plans.dryRun(importing(state("0", 0), false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_HEIGHT_ZERO))
                 .hasMessageContaining("the file's height is 0");
     }
@@ -213,7 +189,7 @@ class LedgerCommandsTest {
     void withoutAWholeStateFileTheWayOnIsNamed(String content) {
         byte[] file = content.getBytes(StandardCharsets.UTF_8);
 
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
+        assertThatThrownBy(() -> plans.submit(importing(file, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
                 .allSatisfy(code -> assertThat(code.toDo()).contains("`raftkms chain take-over CHAIN_ID`"));
@@ -228,7 +204,7 @@ class LedgerCommandsTest {
                                 ByteString.copyFromUtf8("any bytes"), ByteString.copyFrom(new byte[64]))))
                 .encode();
 
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
+        assertThatThrownBy(() -> plans.submit(importing(foreign, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
                 .hasMessageContaining("not created by key");
         assertThat(member.submitted).isEmpty();
@@ -240,17 +216,16 @@ class LedgerCommandsTest {
         Files.writeString(
                 home.resolve(HomeOrigin.FILE),
                 HomeOrigin.of(HomeOrigin.GROW, "cluster", List.of(key)).text());
-        LedgerCommands grown = commands(member, () -> FirstMarks.of(home), FIRST);
+        TestPlans grown = plans(member, () -> FirstMarks.of(home), FIRST);
 
-        assertThatThrownBy(() -> grown.enrol(newChain()))
+        assertThatThrownBy(() -> grown.submit(newChain(1)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
-        assertThatThrownBy(() ->
-                        grown.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() -> grown.submit(importing(state("12", 3), false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
         assertThat(member.submitted).isEmpty();
 
         member.commit(new Command.Enrol(FIRST, new Enrolment.NewChain(1)));
-        assertThat(grown.enrol(newChain()).join().already()).isTrue();
+        assertThat(grown.submit(newChain(1)).already()).isTrue();
     }
 
     @Test
@@ -260,7 +235,9 @@ class LedgerCommandsTest {
         member.commit(new Command.Enrol(FIRST, floor, true, true));
         member.commit(new Command.Enrol(OTHER_CHAIN, floor, true));
 
-        commands.resume(new ResumeRequest(null, null)).join();
+        commands(member, () -> FirstMarks.ANY, FIRST, OTHER_CHAIN)
+                .resume(new ResumeRequest(null, null))
+                .join();
 
         assertThat(member.ledger().keys())
                 .filteredOn(KeyState::paused)
@@ -268,31 +245,17 @@ class LedgerCommandsTest {
                 .containsExactly(FIRST);
     }
 
-    @Test
-    void importWithoutAFileIsRefused() {
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
-                .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
-    }
-
     private static byte[] factsOfVersion(int version) {
         MemberPlace place = new MemberPlaceBuilder().entryVersion(version).build();
         return AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
-    }
-
-    private static EnrolRequest newChain() {
-        return new EnrolRequest("chain-1", null, 1L, null, null, null);
     }
 
     private Enrolment enrolment() {
         return member.ledger().keys().get(0).enrolment();
     }
 
-    private LedgerCommands commands(KeyId... keys) {
-        return commands(member, keys);
-    }
-
-    private static LedgerCommands commands(FakeMember of, KeyId... keys) {
-        return commands(of, () -> FirstMarks.ANY, keys);
+    private TestPlans plans(FakeMember of, Supplier<FirstMarks> marks, KeyId... keys) {
+        return TestPlans.of(of, commands(of, marks, keys), directory);
     }
 
     private static LedgerCommands commands(FakeMember of, Supplier<FirstMarks> marks, KeyId... keys) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.admin;
 
+import static io.raftkms.signer.daemon.admin.TestPlans.raise;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,18 +15,17 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.EnrolmentReport;
-import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
-import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.export.SealedFile;
 import io.raftkms.signer.marks.origin.FirstMarks;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +40,11 @@ class LifeCycleCommandsTest {
     private final FakeMember member = new FakeMember();
     private final LedgerCommands ledger = TestLedger.commands(member, () -> List.of(KEY));
 
+    private TestPlans plans;
+
     @BeforeEach
-    void leadAKeyEnrolledFromHeightOne() {
+    void leadAKeyEnrolledFromHeightOne(@TempDir Path directory) {
+        plans = TestPlans.of(member, ledger, directory);
         member.lead(1);
         member.commitAtOnce();
         member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
@@ -75,20 +78,18 @@ class LifeCycleCommandsTest {
 
     @Test
     void raisedMarkIsReportedAndNeverGoesDown() {
-        MarkReport report = ledger.raise(new RaiseRequest("chain-1", null, 50L, null, null, false))
-                .join();
+        EnrolmentReport report = plans.submit(raise(50, Statement.IGNORE_RPC));
 
         assertThat(report.mark().height()).isEqualTo(50);
         assertThat(report.already()).isFalse();
-        assertThatThrownBy(() -> ledger.raise(new RaiseRequest("chain-1", null, 49L, null, null, false))
-                        .join())
+        assertThatThrownBy(() -> plans.submit(raise(49, Statement.IGNORE_RPC)))
                 .satisfies(failed -> assertCode(failed, MessageCode.RAISE_REFUSED))
                 .hasMessageContaining("the high-water mark is already at ");
     }
 
     @Test
     void markIsLoweredOnlyWhilePausedAndTheReasonIsShown() {
-        ledger.raise(new RaiseRequest("chain-1", null, 50L, null, null, false)).join();
+        plans.submit(raise(50, Statement.IGNORE_RPC));
         LowerRequest request = new LowerRequest("chain-1", null, 20L, null, null, true, "restarted at 21");
 
         LowerRequest unexplained = new LowerRequest("chain-1", null, 20L, null, null, true, null);
@@ -117,12 +118,12 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Raise(KEY, new Enrolment.Floor(at(12), Optional.empty())));
         member.commit(new Command.Seal(KEY));
 
-        assertThatThrownBy(() -> ledger.importState(file(12, false)).join())
+        assertThatThrownBy(() -> plans.submit(file(12, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_REFUSED))
                 .hasMessageContaining("the key is sealed at ")
                 .hasMessageContaining("another signer may be using it")
                 .hasMessageContaining("newest state file");
-        assertThat(ledger.importState(file(13, false)).join().mark().height()).isEqualTo(13);
+        assertThat(plans.submit(file(13, false)).mark().height()).isEqualTo(13);
     }
 
     @Test
@@ -131,8 +132,7 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Seal(KEY));
         byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
 
-        assertThatThrownBy(() -> ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))
-                        .join())
+        assertThatThrownBy(() -> plans.submit(TestPlans.importing(exported, false)))
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
     }
@@ -170,45 +170,38 @@ class LifeCycleCommandsTest {
 
     @Test
     void enrolledKeyIsImportedAgainOnlyToRaiseIt() {
-        assertThatThrownBy(() -> ledger.importState(file(12, false)).join())
+        assertThatThrownBy(() -> plans.submit(file(12, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED))
                 .hasMessageContaining("the key is already enrolled on chain chain-1 as ")
                 .hasMessageContaining("--raise");
-        assertThat(ledger.importState(file(12, true)).join().mark().height()).isEqualTo(12);
+        assertThat(plans.submit(file(12, true)).mark().height()).isEqualTo(12);
     }
 
     @Test
     void dryRunSaysWhatWouldBeCommittedAndCommitsNothing() {
-        ImportRequest raise = dry(file(12, true));
-        EnrolmentReport plan = ledger.importState(raise).join();
+        EnrolmentReport plan = plans.dryRun(file(12, true));
         assertThat(plan.action()).isEqualTo(EnrolmentReport.RAISE);
-        assertThat(plan.done()).isFalse();
+
         assertThat(plan.file()).isEqualTo("priv_validator_state.json");
-        assertThatThrownBy(() -> ledger.importState(dry(file(12, false))).join())
+        assertThatThrownBy(() -> plans.dryRun(file(12, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED));
 
         member.commit(new Command.Raise(KEY, new Enrolment.Floor(at(12), Optional.empty())));
         member.commit(new Command.Seal(KEY));
-        assertThatThrownBy(() -> ledger.importState(dry(file(12, false))).join())
+        assertThatThrownBy(() -> plans.dryRun(file(12, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_REFUSED))
                 .hasMessageContaining("sealed at");
-        assertThat(ledger.importState(dry(file(13, false))).join().action()).isEqualTo(EnrolmentReport.UNSEAL);
+        assertThat(plans.dryRun(file(13, false)).action()).isEqualTo(EnrolmentReport.UNSEAL);
         assertThat(member.submitted).isEmpty();
         assertThat(member.ledger().key(KEY).orElseThrow().sealed()).isTrue();
-    }
-
-    private static ImportRequest dry(ImportRequest real) {
-        return new ImportRequest(
-                real.chainId(), real.publicKey(), real.file(), true, real.raise(), real.neverUsedElsewhere());
     }
 
     private static HeightRoundStep at(long height) {
         return HeightRoundStep.endOf(height);
     }
 
-    private static ImportRequest file(long height, boolean raise) {
-        byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest("chain-1", null, content, false, raise, false);
+    private static SubmitRequest file(long height, boolean raise) {
+        return TestPlans.importing(TestPlans.stateFile(height), raise);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

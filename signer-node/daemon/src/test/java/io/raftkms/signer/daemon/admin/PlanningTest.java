@@ -20,14 +20,18 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.Claim;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
-import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -75,7 +79,7 @@ class PlanningTest {
         Planned planned =
                 plan(firstMark(new HeightRoundStep(LAST, 0, Step.PRECOMMIT))).join();
         // The key may have prevoted since, so it is enrolled without trust.
-        assertThat(((Plan.Submit) planned.plan()).commands())
+        assertThat(((Gate.Cleared) planned.plan()).commands())
                 .hasExactlyElementsOfTypes(Command.Enrol.class, Command.Resume.class);
         assertThat(planned.unchecked().orElseThrow()).doesNotContain("could not check");
         assertRefused(plan(firstMark(new HeightRoundStep(LAST, 0, Step.PREVOTE))));
@@ -170,13 +174,19 @@ class PlanningTest {
     }
 
     private CompletableFuture<Planned> plan(FakeMember on, Claim claim) {
-        return new Planning(
-                        on,
-                        () -> FirstMarks.ANY,
-                        TestParts.readers(this::chains),
-                        task -> new Thread(task).start(),
-                        Clock.systemUTC())
-                .submission(Intent.of(keyId, claim), false, () -> LinkedNodes.of(List.of()));
+        Planning planning = new Planning(
+                on,
+                () -> FirstMarks.ANY,
+                TestParts.readers(this::chains),
+                task -> new Thread(task).start(),
+                Clock.systemUTC());
+        Facts facts = planning.facts(
+                keyId, RpcAddresses.NONE, () -> Holders.READY, () -> LinkedNodes.of(List.of()), Optional.empty());
+        return planning.plan(Intent.of(keyId, claim, Statement.OLD_SIGNER_STOPPED), facts)
+                .thenApply(planned -> {
+                    planned.unattended().requireCleared();
+                    return planned;
+                });
     }
 
     private static Claim firstMark(HeightRoundStep at) {

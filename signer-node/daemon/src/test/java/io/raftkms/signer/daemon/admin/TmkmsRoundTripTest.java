@@ -26,15 +26,19 @@ import io.raftkms.signer.Project;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ExportRequest;
-import io.raftkms.signer.admin.api.ImportRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.marks.plan.ExitRule;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,19 +52,25 @@ class TmkmsRoundTripTest {
     private static final BlockId OTHER =
             new BlockId(ByteString.copyFromUtf8("C".repeat(32)), 1, ByteString.copyFromUtf8("P".repeat(32)));
 
+    @TempDir
+    private Path directory;
+
     /** A separate cluster with an empty ledger. */
-    private static final class Side {
+    private final class Side {
         private final FakeMember member = new FakeMember();
         private final LedgerCommands ledger = TestLedger.commands(member, () -> List.of(ID));
 
-        Side() {
+        private final TestPlans plans;
+
+        Side() throws IOException {
+            plans = TestPlans.of(member, ledger, Files.createTempDirectory(directory, "data"));
             member.lead(1);
             member.commitAtOnce();
         }
 
         EnrolmentReport take(byte[] file) {
-            return ledger.importState(new ImportRequest(CHAIN, null, file, false, false, false))
-                    .join();
+            return plans.submit(
+                    SubmitRequest.of(CHAIN, null, TestPlans.files(file, false), Statement.OLD_SIGNER_STOPPED));
         }
 
         Decision ask(HeightRoundStep at, BlockId block) {

@@ -10,11 +10,13 @@ import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.Wanted;
 import io.raftkms.signer.admin.calls.Poller;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +36,9 @@ class PlanLoopTest {
     private static final EnrolmentReport RESULT = new EnrolmentReport(
             "chain-1", "11", new LedgerReport.Mark(35, 0, "precommit"), EnrolmentReport.ENROL, true, false, null, null);
 
+    private static final Observation SEEN = new Observation(true, 35, RESULT.mark(), false, null, null, null);
+
+    private final List<SubmitRequest> sent = new ArrayList<>();
     private final List<String> stages = new ArrayList<>();
     private Map<Integer, MessageCode> failingCalls = Map.of();
     private final List<String> answers = new ArrayList<>();
@@ -42,7 +48,7 @@ class PlanLoopTest {
 
     @Test
     void dryRunSubmitsNothing() {
-        assertThat(run(REQUEST.dryRunIf(true), submit(1)).done()).isFalse();
+        assertThat(run(REQUEST.dryRunIf(true), cleared()).done()).isFalse();
         assertThat(submitted).isZero();
     }
 
@@ -50,7 +56,7 @@ class PlanLoopTest {
     void lostSubmissionIsPlannedAgain() {
         failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN);
 
-        assertThat(run(REQUEST, submit(1))).isEqualTo(RESULT);
+        assertThat(run(REQUEST, cleared())).isEqualTo(RESULT);
         assertThat(stages).containsExactly(Stage.PREPARATION.name(), Stage.REPETITION.name());
         assertThat(submitted).isEqualTo(2);
     }
@@ -59,21 +65,35 @@ class PlanLoopTest {
     void effectThatTheMemberShowsLateIsNoFailure() {
         failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN, 2, MessageCode.ENROLMENT_REFUSED);
 
-        assertThat(run(REQUEST, submit(1), submit(1), submit(0))).isEqualTo(RESULT);
+        assertThat(run(REQUEST, cleared(), cleared(), done())).isEqualTo(RESULT);
     }
 
     @Test
     void raiseThatTheNodeHasOvertakenIsNoFailure() {
-        failingCalls = Map.of(2, MessageCode.RAISE_REFUSED);
+        failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN);
 
-        assertThat(run(REQUEST, submit(2), submit(0))).isEqualTo(RESULT);
+        assertThat(run(REQUEST, cleared(), done())).isEqualTo(RESULT);
+        assertThat(submitted).isEqualTo(1);
+    }
+
+    @Test
+    void leaderGetsTheAnsweredIntentForThePlannedKeyWithTheObservation() {
+        answers.add("100");
+        PlanRequest first = REQUEST.stating(Set.of(Statement.IGNORE_RPC));
+        PlanReport asks = asking(Statement.CHAIN_HEIGHT);
+
+        run(first, asks, cleared());
+
+        assertThat(sent)
+                .containsExactly(new SubmitRequest(
+                        first.answering(asks.question(), "100").forKey("11"), SEEN));
     }
 
     @Test
     void refusalOfTheFirstCallIsFinal() {
         failingCalls = Map.of(1, MessageCode.ENROLMENT_REFUSED);
 
-        assertFails(MessageCode.ENROLMENT_REFUSED, submit(1));
+        assertFails(MessageCode.ENROLMENT_REFUSED, cleared());
         assertThat(stages).hasSize(1);
     }
 
@@ -81,21 +101,21 @@ class PlanLoopTest {
     void outcomeStaysUnknownAfterTheLimit() {
         failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN);
 
-        assertFails(MessageCode.OUTCOME_UNKNOWN, submit(1), obstacle());
+        assertFails(MessageCode.OUTCOME_UNKNOWN, cleared(), obstacle());
     }
 
     @Test
     void obstacleIsWaitedForButNotForEver() {
-        assertThat(run(REQUEST, obstacle(), submit(1))).isEqualTo(RESULT);
+        assertThat(run(REQUEST, obstacle(), cleared())).isEqualTo(RESULT);
         assertFails(MessageCode.TAKE_OVER_REFUSED, obstacle());
     }
 
     @Test
     void questionThatFailingRpcCausesIsAskedOnlyAfterAWait() {
         PlanReport.Question question = new PlanReport.Question(Statement.ALREADY_STOPPED.name(), 0L);
-        PlanReport asks = new PlanReport(List.of(), RESULT, null, null, false, question, List.of());
+        PlanReport asks = new PlanReport(List.of(), RESULT, null, null, false, question, null);
 
-        assertThat(run(REQUEST, asks, asks, submit(1))).isEqualTo(RESULT);
+        assertThat(run(REQUEST, asks, asks, cleared())).isEqualTo(RESULT);
 
         stages.clear();
         nanos = 0;
@@ -108,7 +128,7 @@ class PlanLoopTest {
         answers.addAll(List.of("1OO", "1000", "100"));
         PlanReport wrong = refusal(MessageCode.NOT_CONFIRMED);
 
-        assertThat(run(REQUEST, asking(Statement.CHAIN_HEIGHT), wrong, wrong, submit(1)))
+        assertThat(run(REQUEST, asking(Statement.CHAIN_HEIGHT), wrong, wrong, cleared()))
                 .isEqualTo(RESULT);
         assertThat(accepted).containsExactly("100");
     }
@@ -132,12 +152,12 @@ class PlanLoopTest {
 
     private static PlanReport asking(Statement statement) {
         PlanReport.Question question = new PlanReport.Question(statement.name(), 100);
-        return new PlanReport(List.of(), RESULT, null, null, false, question, List.of());
+        return new PlanReport(List.of(), RESULT, null, null, false, question, null);
     }
 
     private static PlanReport refusal(MessageCode code) {
         FailureReport why = FailureReport.of(new CommandException(code, "refused"));
-        return new PlanReport(List.of(), null, null, why, false, null, List.of());
+        return new PlanReport(List.of(), null, null, why, false, null, null);
     }
 
     private void assertFails(MessageCode code, PlanReport... plans) {
@@ -147,20 +167,17 @@ class PlanLoopTest {
                         failed -> assertThat(failed.failures().get(0).code()).isEqualTo(code));
     }
 
-    private static PlanReport submit(int calls) {
-        return new PlanReport(
-                List.of(),
-                RESULT,
-                null,
-                null,
-                false,
-                null,
-                Collections.nCopies(calls, new PlanReport.Call(null, null, null)));
+    private static PlanReport cleared() {
+        return new PlanReport(List.of(), RESULT, null, null, false, null, SEEN);
+    }
+
+    private static PlanReport done() {
+        return new PlanReport(List.of(), RESULT, null, null, false, null, null);
     }
 
     private static PlanReport obstacle() {
         FailureReport why = FailureReport.of(new CommandException(MessageCode.TAKE_OVER_REFUSED, "no key"));
-        return new PlanReport(List.of(), null, null, why, true, null, List.of());
+        return new PlanReport(List.of(), null, null, why, true, null, null);
     }
 
     private EnrolmentReport run(PlanRequest first, PlanReport... plans) {
@@ -188,11 +205,12 @@ class PlanLoopTest {
             public void reject(String why) {}
 
             @Override
-            public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {
+            public EnrolmentReport submit(SubmitRequest request) {
+                sent.add(request);
                 if (failingCalls.containsKey(++submitted)) {
                     throw new CommandException(failingCalls.get(submitted), "call " + submitted);
                 }
-                return before;
+                return RESULT;
             }
         };
         return new PlanLoop(script, new Poller(() -> nanos, time -> nanos += time.toNanos())).run(first);

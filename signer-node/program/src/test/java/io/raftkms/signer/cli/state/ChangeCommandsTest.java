@@ -183,7 +183,7 @@ class ChangeCommandsTest {
         Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"5\",\"round\":0,\"step\":3}");
         answers.put(EmptyLedgerPlans.PATH, new EmptyLedgerPlans(new RecordedKey(1).publicKey()));
         answers.put(
-                "/v1/state/import",
+                "/v1/marks/submit",
                 new EnrolmentReport(
                         "chain-1", "00".repeat(32), MARK, EnrolmentReport.ENROL, false, true, "of a node", null));
         String line = String.join(

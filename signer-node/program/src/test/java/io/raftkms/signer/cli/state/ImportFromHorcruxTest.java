@@ -111,7 +111,7 @@ class ImportFromHorcruxTest {
                 SampleStatus.ready("00", "admitted"),
                 EmptyLedgerPlans.PATH,
                 new EmptyLedgerPlans(ConsensusPublicKey.ofHex(plan.publicKey())),
-                "/v1/state/import",
+                "/v1/marks/submit",
                 plan);
         Files.deleteIfExists(scene.file("c/a/data/admin.sock"));
         try (AdminAnswers member = new AdminAnswers(scene.file("c/a/data/admin.sock"), answers)) {

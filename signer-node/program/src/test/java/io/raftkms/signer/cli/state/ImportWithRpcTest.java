@@ -115,7 +115,7 @@ class ImportWithRpcTest {
                 SampleStatus.ready("00", "admitted"),
                 EmptyLedgerPlans.PATH,
                 new EmptyLedgerPlans(ConsensusPublicKey.ofHex(plan.publicKey())),
-                "/v1/state/import",
+                "/v1/marks/submit",
                 plan,
                 "/v1/state/confirm",
                 new ConfirmReport("chain-1", plan.publicKey(), plan.mark(), true, null));

@@ -7,13 +7,13 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.TransferReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
@@ -54,9 +54,7 @@ class CommandsAtAnyMemberTest {
         try (AdminClient client =
                 new AdminClient(members.configuration(follower).admin().socket())) {
             EnrolmentReport enrolled = client.post(
-                    "/v1/state/init",
-                    new EnrolRequest(TestMembers.CHAIN, null, 1L, null, null, null),
-                    EnrolmentReport.class);
+                    "/v1/marks/submit", SubmitRequest.newChain(TestMembers.CHAIN, null, 1), EnrolmentReport.class);
             assertThat(enrolled.done()).isTrue();
 
             PauseReport paused =
