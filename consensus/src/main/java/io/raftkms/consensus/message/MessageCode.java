@@ -1318,11 +1318,13 @@ public enum MessageCode implements ProblemCode {
     OLD_SIGNER_HAS_KEY(
             2522,
             ExitCode.REFUSED,
-            "Horcrux still has the shard",
+            "Horcrux may still have the shard",
             "Horcrux signs for every chain whose shard is in its home, for any node that connects. Together with"
-                    + " the cluster, it could double-sign. Nothing was changed.",
-            "On every cosigner, move the chain's shard out of the home of Horcrux, and restart or stop Horcrux."
-                    + " Then repeat the command."),
+                    + " the cluster, it could double-sign. The key therefore signs here only after so many cosigners have"
+                    + " left that the others are fewer than their threshold.",
+            "On every cosigner, move the chain's shard out of the home of Horcrux, restart or stop Horcrux, and run"
+                    + " `raftkms chain leave-horcrux`. Repeat the takeover within an hour. If a cosigner's host is lost"
+                    + " or runs no member, make sure yourself that Horcrux cannot sign, and add --ignore-horcrux."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,

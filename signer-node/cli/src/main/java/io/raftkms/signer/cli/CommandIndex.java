@@ -191,6 +191,7 @@ public final class CommandIndex {
                 task(
                         "Add a chain",
                         new Entry("add", "Send a chain's key and settings to the members"),
+                        new Entry("leave-horcrux", "Check that this host's Horcrux cosigner has lost a chain's shard"),
                         new Entry("take-over", "Start signing for a prepared chain")),
                 task(
                         "Inspect",

@@ -55,6 +55,7 @@ final class Readers {
                     "signer.operator.keys.HorcruxConfiguration",
                     "the operator's config.yaml, with a limit, searched for four keys"),
             entry("signer.operator.connection.TmkmsStateFiles", "hands the bytes to StateFile"),
+            entry("signer.operator.chain.CosignerHome", "/proc, from the kernel"),
             entry("signer.operator.chain.OldSignerPositions", "hands the bytes to StateFile"),
             entry("signer.admin.api.ShownPosition", "hands the bytes to StateFile"),
             entry("signer.daemon.admin.ShownPositions", "the member's own list, handed to Jackson"),

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.ImportedState;
@@ -26,15 +27,24 @@ public record ShownPosition(LedgerReport.Mark mark, String path) {
      * @param publicKey lower-case hex
      * @param highest null if none is known
      * @param origin null unless the chain was imported from an old signer
+     * @param horcrux null if no member has seen the key in a Horcrux. Members of 0.4.0 ignore it
      */
     public record OfKey(
             String chainId,
             String publicKey,
             @Nullable ShownPosition highest,
-            @Nullable ChainOrigin origin) {
+            @Nullable ChainOrigin origin,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            HorcruxHistory horcrux) {
         public OfKey {
             Objects.requireNonNull(chainId);
             Objects.requireNonNull(publicKey);
+            horcrux = HorcruxHistory.NONE.equals(horcrux) ? null : horcrux;
+        }
+
+        public OfKey(String chainId, String publicKey, @Nullable ShownPosition highest, @Nullable ChainOrigin origin) {
+            this(chainId, publicKey, highest, origin, null);
         }
 
         public static OfKey of(KeyId key, Optional<ShownPosition> highest) {
@@ -42,7 +52,15 @@ public record ShownPosition(LedgerReport.Mark mark, String path) {
         }
 
         public OfKey from(@Nullable ChainOrigin other) {
-            return new OfKey(chainId, publicKey, highest, other);
+            return new OfKey(chainId, publicKey, highest, other, horcrux);
+        }
+
+        public HorcruxHistory history() {
+            return horcrux == null ? HorcruxHistory.NONE : horcrux;
+        }
+
+        public OfKey and(HorcruxHistory more) {
+            return new OfKey(chainId, publicKey, highest, origin, history().and(more));
         }
 
         public boolean isSameKey(OfKey other) {

@@ -24,6 +24,8 @@ import io.raftkms.signer.admin.api.FileChainsReport;
 import io.raftkms.signer.admin.api.FreeReport;
 import io.raftkms.signer.admin.api.FreeRequest;
 import io.raftkms.signer.admin.api.GroupReport;
+import io.raftkms.signer.admin.api.HorcruxReport;
+import io.raftkms.signer.admin.api.HorcruxRequest;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.KeyDeletionReport;
 import io.raftkms.signer.admin.api.KeyDeletionRequest;
@@ -158,6 +160,10 @@ public record AdminRoute<Q, R>(
     /** No mark of the key starts below this position from now on. */
     public static final AdminRoute<ShownPosition.OfKey, ShownPosition.OfKey> SHOW_POSITION =
             command("/v1/state/shown", ShownPosition.OfKey.class, ShownPosition.OfKey.class, ForwardedBy.NOBODY);
+
+    /** A majority remembers what this member's host has shown of Horcrux. */
+    public static final AdminRoute<HorcruxRequest, HorcruxReport> HORCRUX =
+            command("/v1/state/horcrux", HorcruxRequest.class, HorcruxReport.class, ForwardedBy.NOBODY);
 
     /** Only for members of 0.4.0. */
     public static final AdminRoute<EnrolRequest, EnrolmentReport> INIT =
@@ -322,6 +328,7 @@ public record AdminRoute<Q, R>(
             SUBMIT,
             SUBMIT_RAISE,
             SHOW_POSITION,
+            HORCRUX,
             INIT,
             IMPORT,
             CONFIRM,

@@ -25,6 +25,7 @@ class AdminRouteTest {
                 POST /v1/marks/submit SubmitRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/marks/raise SubmitRequest EnrolmentReport SOCKET ANY_MEMBER
                 POST /v1/state/shown OfKey OfKey SOCKET NOBODY
+                POST /v1/state/horcrux HorcruxRequest HorcruxReport SOCKET NOBODY
                 POST /v1/state/init EnrolRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/import ImportRequest EnrolmentReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/confirm ConfirmRequest ConfirmReport SOCKET VOTERS_WITH_KEYS needs a key

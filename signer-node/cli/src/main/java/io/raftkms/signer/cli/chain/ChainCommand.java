@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ChainAddCommand.class,
             ChainTakeOverCommand.class,
+            ChainLeaveHorcruxCommand.class,
             ChainListCommand.class,
             ChainShowCommand.class,
             ChainMissedCommand.class,

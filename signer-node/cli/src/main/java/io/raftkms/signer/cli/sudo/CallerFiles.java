@@ -214,11 +214,21 @@ final class CallerFiles extends FileSystemProvider {
 
     @Override
     public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options) throws IOException {
-        if (!attributes.matches("unix:(,?(mode|uid|gid))+")) {
+        if (!attributes.matches("unix:(,?(mode|uid|gid|dev|ino))+")) {
             return Files.readAttributes(plain(path), attributes, options);
         }
         Inode inode = inode(path, options);
-        return Map.of("mode", inode.mode(), "uid", inode.uid(), "gid", inode.gid());
+        return Map.of(
+                "mode",
+                inode.mode(),
+                "uid",
+                inode.uid(),
+                "gid",
+                inode.gid(),
+                "dev",
+                inode.device(),
+                "ino",
+                inode.number());
     }
 
     private Inode inode(Path path, LinkOption... options) throws IOException {

@@ -12,9 +12,6 @@ record Grant(Kind kind, Path path) {
         /** Read the path, everything below it, and the files next to it that describe a shard or a state file. */
         READ,
 
-        /** Learn only whether a key file of Horcrux exists. The member has its path, not the command line. */
-        FIND_KEY,
-
         /** Read any file, because the file at the path names others. */
         READ_ANY,
 
@@ -30,9 +27,7 @@ record Grant(Kind kind, Path path) {
 
     /** Whether the command asks the server about this file. */
     boolean names(Path file) {
-        return kind == Kind.FIND_KEY
-                ? String.valueOf(file.getFileName()).matches(".*(shard|share|priv_validator_key)\\.json")
-                : file.equals(path) || allowsWriting(file);
+        return file.equals(path) || allowsWriting(file);
     }
 
     boolean allowsReading(Path file) {
@@ -41,7 +36,6 @@ record Grant(Kind kind, Path path) {
                 file.startsWith(path)
                         || file.equals(path.resolveSibling("config.yaml"))
                         || file.equals(path.resolveSibling("handover.json"));
-            case FIND_KEY -> false;
             case READ_ANY -> true;
             case WRITE, WRITE_KEY, WRITE_REPORT -> allowsWriting(file);
         };
@@ -53,7 +47,7 @@ record Grant(Kind kind, Path path) {
                 ? file.getName(directory.getNameCount()).toString()
                 : "";
         return switch (kind) {
-            case READ, FIND_KEY, READ_ANY -> false;
+            case READ, READ_ANY -> false;
             case WRITE, WRITE_KEY -> file.startsWith(path) || isStaged(name) || isCompanion(name);
             case WRITE_REPORT -> isStaged(name) || name.matches("(raftkms-drill-.*|.*-height-\\d+-final-.*)\\.json");
         };
@@ -61,7 +55,7 @@ record Grant(Kind kind, Path path) {
 
     /** Whether an output needs this directory, so that it may be created and fsynced. */
     boolean leadsThrough(Path directory) {
-        return kind != Kind.READ && kind != Kind.FIND_KEY && kind != Kind.READ_ANY && path.startsWith(directory);
+        return kind != Kind.READ && kind != Kind.READ_ANY && path.startsWith(directory);
     }
 
     /** Whether this new file or directory can hold a key. */

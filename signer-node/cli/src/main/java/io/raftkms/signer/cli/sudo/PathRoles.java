@@ -26,9 +26,6 @@ final class PathRoles {
     /** Unless an option names their output file, these commands write a JSON file into the current directory. */
     static final Set<String> WRITES_HERE = Set.of("chain remove", "chain rename", "drill failover", "drill site");
 
-    /** These commands check that the key has left the home of Horcrux, which the member's user cannot enter. */
-    static final Set<String> FINDS_OLD_KEY = Set.of("chain take-over", "state init", "state import");
-
     /** These commands write keys with fixed names into the directory of {@code --out}, which is the current one by default. */
     static final Map<String, List<String>> KEYS_IN_DIRECTORY =
             Map.of("yubihsm setup", List.of(YubiHsmSetup.ADMIN_FILE, YubiHsmSetup.WRAP_FILE));
@@ -42,7 +39,7 @@ final class PathRoles {
         declare(INDEX, "chain add --from", "chain apply FILE");
         declare(INPUT, "--key", "--keys", "--state", "--rpc-ca", "--request", "--tls", "--anchor", "--phases-of");
         declare(INPUT, "--passphrase-file", "--password-file", "--backup-passphrase-file", "--keys-passphrase-file");
-        declare(INPUT, "--bundle", "--old-ca", "state verify --ca");
+        declare(INPUT, "--bundle", "--old-ca", "state verify --ca", "HORCRUX_HOME");
         declare(INPUT, "IN", "SHARE", "BUNDLE", "CERTIFICATE", "STATE.json");
         declare(INPUT, "softsign show PATH", "yubihsm keys import FILE", "state recover FILE", "join FILE");
         declare(INPUT, "audit verify DIR", "audit export DIR", "audit conflicts DIR");

@@ -108,9 +108,6 @@ public final class Sudo {
         if (PathRoles.WRITES_HERE.contains(PathRoles.name(command.getCommandSpec()))) {
             grants.add(new Grant(Grant.Kind.WRITE_REPORT, process.directory()));
         }
-        if (PathRoles.FINDS_OLD_KEY.contains(PathRoles.name(command.getCommandSpec()))) {
-            grants.add(new Grant(Grant.Kind.FIND_KEY, process.directory()));
-        }
         for (Path key : arguments.with(PathRole.KEY_OUTPUT)) {
             if (grants.contains(new Grant(Grant.Kind.WRITE_KEY, key))) {
                 warnings.foreignDirectory(key).ifPresent(command.getErr()::println);

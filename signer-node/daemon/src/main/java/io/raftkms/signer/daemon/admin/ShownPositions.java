@@ -5,10 +5,15 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.admin.api.Arguments;
 import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.HorcruxCosigners;
+import io.raftkms.signer.admin.api.HorcruxHistory;
+import io.raftkms.signer.admin.api.HorcruxReport;
+import io.raftkms.signer.admin.api.HorcruxRequest;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.ShownPosition.OfKey;
 import io.raftkms.signer.admin.calls.AdminRoute;
@@ -20,7 +25,9 @@ import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +42,7 @@ import org.jspecify.annotations.NullMarked;
  * so they meet in one member. A member of 0.3.1 answers, but keeps nothing.
  *
  * <p>A {@link ChainOrigin} names a file on one host, so only that member keeps it. The others get it when they ask.
+ * The {@link HorcruxHistory} goes to every member, like a position.
  */
 @NullMarked
 public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKey> {
@@ -45,16 +53,19 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
     private final ClusterMember member;
     private final Path file;
     private final Executor blocking;
+    private final Clock clock;
 
-    public ShownPositions(ClusterMember member, Path dataDirectory, Executor blocking) {
+    public ShownPositions(ClusterMember member, Path dataDirectory, Executor blocking, Clock clock) {
         this.member = member;
         this.file = dataDirectory.resolve(FILE);
         this.blocking = blocking;
+        this.clock = clock;
     }
 
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.SHOW_POSITION, this::exchange);
+        AdminRoutes.post(router, AdminRoute.HORCRUX, this::note);
     }
 
     @Override
@@ -80,11 +91,55 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
      * @param all the result of {@link #exchange}
      */
     Optional<HorcruxCosigners> horcrux(OfKey all) {
-        KeyId key = new KeyId(all.chainId(), ConsensusPublicKey.ofHex(all.publicKey()));
-        return Optional.ofNullable(all.origin())
-                .map(ChainOrigin::horcruxKey)
-                .filter(any -> member.ledger().key(key).isEmpty())
-                .map(any -> new HorcruxCosigners(List.of(), 0));
+        return all.history().cosigners(stateOf(all), clock.instant());
+    }
+
+    /** Asks first, so that the new entry is newer than all that a majority has. */
+    private CompletableFuture<HorcruxReport> note(HorcruxRequest request) {
+        OfKey key = new OfKey(request.chainId(), request.publicKey(), null, null);
+        Optional<KeyState> state = stateOf(key);
+        return exchange(key)
+                .thenCompose(all -> {
+                    HorcruxHistory next = noted(request, all.history(), state);
+                    return next.equals(all.history())
+                            ? CompletableFuture.completedFuture(all)
+                            : exchange(key.and(next));
+                })
+                .thenApply(all -> new HorcruxReport(
+                        member.self().name(), all.history(), horcrux(all).orElse(null)));
+    }
+
+    private HorcruxHistory noted(HorcruxRequest request, HorcruxHistory history, Optional<KeyState> state) {
+        String self = member.self().name();
+        Instant now = clock.instant();
+        if (state.isPresent() && !state.get().sealed()) {
+            return history;
+        }
+        if (request.imported() != null) {
+            return history.with(self, request.imported(), state, now);
+        }
+        HorcruxHistory.Check check = request.checked();
+        if (check == null) {
+            return history;
+        }
+        Optional<String> counted = history.leftBy(check.homeId(), state, now).filter(other -> !other.equals(self));
+        if (check.left() && counted.isPresent()) {
+            throw new CommandException(
+                    MessageCode.OLD_SIGNER_HAS_KEY,
+                    "member " + counted.get() + " has already reported this cosigner",
+                    "Run the command for another cosigner, on that cosigner's host.");
+        }
+        return history.with(self, check, state, now);
+    }
+
+    private Optional<KeyState> stateOf(OfKey key) {
+        return member.ledger()
+                .key(Arguments.usage(() -> new KeyId(key.chainId(), ConsensusPublicKey.ofHex(key.publicKey()))));
+    }
+
+    /** An origin belongs to the member that keeps it. It is the only trace of an import by 0.4.0. */
+    static OfKey withImportBy(String keeper, OfKey kept) {
+        return kept.and(HorcruxHistory.ofOrigin(keeper, kept.origin()));
     }
 
     private CompletableFuture<Optional<OfKey>> ask(MemberId voter, OfKey own) {
@@ -94,7 +149,9 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
         // A member of 0.3.1 replies with its facts.
         return PeerCalls.SHOWN_POSITION
                 .ask(member, voter, own.from(null), ANSWER)
-                .handle((reply, failure) -> Optional.ofNullable(UnreadableException.caused(failure) ? own : reply));
+                .handle((reply, failure) -> UnreadableException.caused(failure)
+                        ? Optional.of(own)
+                        : Optional.ofNullable(reply).map(kept -> withImportBy(voter.name(), kept)));
     }
 
     /** @param replies of each voter; empty if it was silent */
@@ -117,7 +174,8 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                 one.chainId(),
                 one.publicKey(),
                 ShownPosition.highest(both).orElse(null),
-                one.origin() == null ? other.origin() : one.origin());
+                one.origin() == null ? other.origin() : one.origin(),
+                one.history().and(other.history()));
     }
 
     private synchronized OfKey keep(OfKey offered) {
@@ -126,9 +184,11 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
             if (!Files.notExists(file)) {
                 all.addAll(List.of(Json.LENIENT.readValue(Files.readAllBytes(file), OfKey[].class)));
             }
-            OfKey highest = higher(
-                    offered, all.stream().filter(offered::isSameKey).findFirst().orElse(offered));
-            if ((highest.highest() != null || highest.origin() != null) && !all.contains(highest)) {
+            OfKey kept = all.stream().filter(offered::isSameKey).findFirst().orElse(offered);
+            String self = member.self().name();
+            OfKey highest = higher(withImportBy(self, offered), withImportBy(self, kept));
+            if ((highest.highest() != null || highest.origin() != null || highest.horcrux() != null)
+                    && !all.contains(highest)) {
                 all.removeIf(offered::isSameKey);
                 all.add(highest);
                 DurableFiles.replace(file, Json.LENIENT.writeValueAsBytes(all));

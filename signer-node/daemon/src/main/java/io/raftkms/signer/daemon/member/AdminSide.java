@@ -125,7 +125,8 @@ final class AdminSide {
                 .serve(
                         PeerCalls.SURVEYED_FACTS,
                         (caller, nothing) -> view.factsAfter(cluster.shares().survey()));
-        ShownPositions shown = new ShownPositions(member, cluster.settings().dataDirectory(), links.blocking());
+        ShownPositions shown =
+                new ShownPositions(member, cluster.settings().dataDirectory(), links.blocking(), startup.clock());
         cluster.calls().serve(PeerCalls.SHOWN_POSITION, shown);
         ReturningChains returning = new ReturningChains(
                 member,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ChainOrigin;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.ShownPosition.OfKey;
 import java.util.List;
@@ -24,6 +25,17 @@ class ShownPositionsTest {
         List<Optional<OfKey>> replies = List.of(Optional.of(NONE), Optional.empty(), Optional.of(AT_99));
 
         assertThat(ShownPositions.highestOfMajority(NONE, replies)).isEqualTo(AT_99);
+    }
+
+    @Test
+    void horcruxOfAnOlderMemberIsNotHiddenByAnotherOrigin() {
+        OfKey tmkms = NONE.from(new ChainOrigin(null, List.of(), false));
+        OfKey horcrux = NONE.from(new ChainOrigin("/h/c-1_shard.json", List.of(), false));
+
+        OfKey all = ShownPositions.highestOfMajority(
+                tmkms, List.of(Optional.of(tmkms), Optional.of(ShownPositions.withImportBy("b", horcrux))));
+
+        assertThat(all.history().importOf("b")).isPresent();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -83,6 +84,7 @@ public record ChainAddition(
                     Step step = plan(chain, known, opened);
                     old.ifPresent(
                             signer -> OldSignerPositions.show(run, step.wanted().key(), signer));
+                    noteHorcrux(step, old);
                     steps.add(step);
                 } catch (CommandException e) {
                     if (from == null) {
@@ -99,6 +101,18 @@ public record ChainAddition(
             return new Result(run.dryRun(), added, keys, refused.chains());
         } finally {
             opened.forEach(GivenKey::close);
+        }
+    }
+
+    /** A shard can also be the backup of a key whose last signer was a lost cluster. */
+    private void noteHorcrux(Step step, Optional<OldSigner> old) {
+        KeyId id = step.wanted().key();
+        if (old.orElse(null) instanceof HorcruxChains horcrux) {
+            HorcruxImports.ofHome(run, id, horcrux);
+        } else if (step.key().isHorcruxShard()
+                && step.key().publicKey().equals(id.publicKey())
+                && !step.added().recovering()) {
+            HorcruxImports.ofShard(run, id, step.key());
         }
     }
 

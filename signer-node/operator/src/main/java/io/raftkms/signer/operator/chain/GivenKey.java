@@ -39,6 +39,8 @@ public final class GivenKey implements AutoCloseable {
     private final Optional<KeyShare> share;
     private final boolean piped;
     private boolean typed;
+    private boolean horcruxShard;
+    private Optional<Path> file = Optional.empty();
     private Optional<ExpandedKey> expanded = Optional.empty();
 
     private GivenKey(
@@ -133,7 +135,9 @@ public final class GivenKey implements AutoCloseable {
                                             ? HorcruxConfiguration.thresholdOf(file, Optional.ofNullable(threshold))
                                                     .orElse(null)
                                             : threshold));
-            return open(file, content, threshold, false);
+            GivenKey given = open(file, content, threshold, false);
+            given.file = Optional.of(file);
+            return given;
         } catch (KeyFaultException e) {
             throw new CommandException(List.of(e.failure()));
         }
@@ -197,7 +201,10 @@ public final class GivenKey implements AutoCloseable {
             throw new CommandException(
                     MessageCode.USAGE, name + " contains a share with threshold " + share.threshold());
         }
-        return new GivenKey(share.publicKey(), share.threshold(), Optional.empty(), Optional.of(share), piped);
+        GivenKey given =
+                new GivenKey(share.publicKey(), share.threshold(), Optional.empty(), Optional.of(share), piped);
+        given.horcruxShard = content.shard() != null;
+        return given;
     }
 
     private static KeyShare onlyShare(Path name, ShareFile file, Passphrases passphrases) throws KeyFaultException {
@@ -233,6 +240,15 @@ public final class GivenKey implements AutoCloseable {
 
     Optional<KeyShare> share() {
         return share;
+    }
+
+    boolean isHorcruxShard() {
+        return horcruxShard;
+    }
+
+    /** Empty unless the key was read by {@link #ofFile}. */
+    Optional<Path> file() {
+        return file;
     }
 
     /** Whether standard input was used for the key, so that it cannot carry an answer. */

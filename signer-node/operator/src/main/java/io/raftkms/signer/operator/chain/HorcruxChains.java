@@ -77,7 +77,12 @@ final class HorcruxChains implements OldSigner {
 
     @Override
     public ChainOrigin origin(String id) {
-        return new ChainOrigin(keys.get(id).toString(), nodes(), keys.size() > 1);
+        return new ChainOrigin(keys.get(id).toString(), nodes(), keys.size() > 1, home.toString());
+    }
+
+    /** 0 in single-signer mode. */
+    int shardThreshold() {
+        return shards ? threshold : 0;
     }
 
     @Override

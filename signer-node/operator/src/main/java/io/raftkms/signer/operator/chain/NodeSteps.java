@@ -5,6 +5,7 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainOrigin;
+import io.raftkms.signer.admin.api.HorcruxCosigners;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.homes.KeyFileStep;
@@ -105,10 +106,14 @@ public final class NodeSteps {
     String signerStep(Optional<ChainOrigin> origin) {
         Optional<String> horcruxKey = origin.map(ChainOrigin::horcruxKey);
         if (horcruxKey.isPresent()) {
+            String home = origin.get().horcruxHome();
             return "On every cosigner of Horcrux, move the shard out of its home: " + horcruxKey.get()
                     + "\nHorcrux signs for every chain whose shard it has. Also delete the nodes of " + chain.id()
                     + " from its config.yaml.\nThen restart Horcrux, because it keeps the shard in memory. If no chain is"
-                    + " left, stop and disable it instead.\nIf another signer has replaced Horcrux since, stop and disable that signer.";
+                    + " left, stop and disable it instead.\nThen run this on that cosigner's host"
+                    + (home == null ? ", with the home of Horcrux: " : ": ")
+                    + HorcruxCosigners.leaveCommand(chain.id(), home)
+                    + "\nIf another signer has replaced Horcrux since, stop and disable that signer.";
         }
         return "If the node uses a remote signer, stop that signer now. Disable its service, so that a reboot cannot"
                 + " bring it back. If it signs for other chains too, instead comment " + chain.id()

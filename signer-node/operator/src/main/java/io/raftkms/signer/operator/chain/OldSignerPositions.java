@@ -40,7 +40,7 @@ final class OldSignerPositions {
     /** Empty if no member has imported the chain. */
     static Optional<ChainOrigin> origin(CommandRun run, KeyId key) {
         run.connection().awaitAnyLeader();
-        return exchange(run, OfKey.of(key, Optional.empty())).map(OfKey::origin);
+        return exchange(run, OfKey.of(key, Optional.empty())).flatMap(HorcruxImports::origin);
     }
 
     /** Empty if the member runs 0.3.1. */

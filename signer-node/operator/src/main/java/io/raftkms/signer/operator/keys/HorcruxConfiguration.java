@@ -120,6 +120,27 @@ public final class HorcruxConfiguration {
         return Optional.of(Integer.valueOf(values.get(0)));
     }
 
+    /** The number of all cosigners, including this one. Fails in single-signer mode. */
+    public int cosigners() {
+        int count = isVersion2()
+                ? Math.max(
+                        number("cosigner", "shares"),
+                        values("cosigner", "peers", "share-id").size() + 1)
+                : values("thresholdMode", "cosigners", "shardID").size();
+        if (count < threshold().orElse(Integer.MAX_VALUE)) {
+            throw bad("it lists fewer cosigners than its threshold");
+        }
+        return count;
+    }
+
+    private int number(String... path) {
+        return values(path).stream()
+                .filter(value -> value.matches("[0-9]{1,3}"))
+                .mapToInt(Integer::parseInt)
+                .max()
+                .orElse(0);
+    }
+
     /** The values under these nested keys that are not empty. A list on the way gives a value for each of its elements. */
     public List<String> values(String... path) {
         Stream<Node> nodes = root.stream();

@@ -74,10 +74,10 @@ class NodeStepsTest {
 
     @Test
     void stepsForHorcruxNameItsShard() {
-        ChainOrigin origin = new ChainOrigin("/horcrux/hub-1_shard.json", List.of(), false);
+        ChainOrigin origin = new ChainOrigin("/horcrux/hub-1_shard.json", List.of(), false, "/horcrux");
 
         assertThat(steps("hub-1", null, 27_101).switchOver(Optional.of(origin)))
-                .contains("/horcrux/hub-1_shard.json")
+                .contains("/horcrux/hub-1_shard.json", "raftkms chain leave-horcrux hub-1 /horcrux\n")
                 .doesNotContain("comment");
     }
 

@@ -33,6 +33,7 @@ class GrammarTest {
     void takesTheChainInBothForms(String command) {
         String asArgument = switch (command) {
             case "state import" -> "%s s.json";
+            case "chain leave-horcrux" -> "%s horcrux";
             case "chain rename" -> "%s new-1";
             case "cluster shares repair" -> "c %s";
             default -> "%s";

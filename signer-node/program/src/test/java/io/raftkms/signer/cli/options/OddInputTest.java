@@ -54,6 +54,7 @@ class OddInputTest {
             "chain adopt chain-1 -c HOME/raftkms.toml",
             "chain apply NEW -c HOME/raftkms.toml",
             "chain export -c HOME/raftkms.toml",
+            "chain leave-horcrux chain-1 NEW -c HOME/raftkms.toml",
             "chain list -c HOME/raftkms.toml",
             "chain push chain-1 -c HOME/raftkms.toml",
             "chain remove chain-1 -c HOME/raftkms.toml",

@@ -354,6 +354,10 @@ class ChainCommandsTest {
                       cosigners:
                       - shardID: 1
                         p2pAddr: tcp://127.0.0.1:5
+                      - shardID: 2
+                        p2pAddr: tcp://127.0.0.1:6
+                      - shardID: 3
+                        p2pAddr: tcp://127.0.0.1:7
                     chainNodes:
                     - privValAddr: "tcp://127.0.0.1:4"
                     debugAddr: ""
@@ -385,7 +389,13 @@ class ChainCommandsTest {
         assertThat(scene.run("state init horcrux-1 --height 900 -c " + scene.file("c"))
                         .err())
                 .contains(MessageCode.OLD_SIGNER_HAS_KEY.code());
-        Files.delete(directory.resolve("cosigner_3/horcrux-1_shard.json"));
+        for (String member : List.of("c", "b")) {
+            Path home = directory.resolve("cosigner_" + (members.indexOf(member) + 1));
+            Files.delete(home.resolve("horcrux-1_shard.json"));
+            String leave = "chain leave-horcrux horcrux-1 " + home + " -c " + scene.file(member);
+            assertThat(scene.run(takeOver).err()).contains(MessageCode.OLD_SIGNER_HAS_KEY.code(), leave);
+            scene.works(leave);
+        }
         scene.works(takeOver);
 
         soon().untilAsserted(() -> works("cluster shares refresh"));
