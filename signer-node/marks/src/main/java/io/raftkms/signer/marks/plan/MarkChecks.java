@@ -21,6 +21,8 @@ final class MarkChecks {
     /** A block explorer and a node that follows the chain can be a few blocks apart. */
     static final long NEAR = 10;
 
+    private static final HeightRoundStep ANY_HEIGHT = HeightRoundStep.endOf(Long.MAX_VALUE - 1);
+
     private MarkChecks() {}
 
     /** A higher mark lets nothing be signed, so it needs no recovery. */
@@ -66,8 +68,8 @@ final class MarkChecks {
             FirstMarks home = proposal.facts.home().get();
             if (proposal.source == Proposal.Source.STATE_FILE) {
                 home.requireFile(proposal.key, enrol.enrolment().mark());
-            } else if (!awaitsHeight) {
-                home.requireInit(proposal.key, enrol.enrolment());
+            } else {
+                home.requireInit(proposal.key, awaitsHeight ? Claims.floor(ANY_HEIGHT) : enrol.enrolment());
             }
             return List.of();
         } catch (CommandException objection) {

@@ -84,11 +84,16 @@ record TakeOverAdvice(Proposal proposal) {
     }
 
     Advice afterMissingVotes() {
+        Remedy byHeight = proposal.intent.takeOver()
+                ? withHeight()
+                : Remedy.run("state init").chain(id()).with("--height", Placeholder.HEIGHT);
         return Advice.of(
                 withFile("Only the old signer's state file shows how far the key has signed. So "),
-                "\nIf the chain was rolled back and that file is lost, give the greatest height that the chain ever had with"
-                        + " --height, and add --ignore-rpc.\nIf the chain was not rolled back or restarted since the key's"
-                        + " last vote, repeat the first command with the override --not-rolled-back.");
+                "\nIf the chain was not rolled back or restarted since the key's last vote, stop the old signer, and use this"
+                        + " override with the chain's newest block: ",
+                byHeight.with("--not-rolled-back").asOptional(),
+                "\nIf it was, and the state file is lost, give the greatest height that the chain ever had instead. Then add"
+                        + " --ignore-rpc, because the validator misses every block up to that height.");
     }
 
     Advice afterMismatch(ChainProbe.Mismatch mismatch) {
