@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HaltedChainCasesTest {
     private static final Node HEALTHY = new Node(State.UP, Memory.INTACT);
 
-    /** The kinds of case that sign twice without an override, and that no program could detect. {@code docs/security.md} must name each. */
+    /** The kinds of case that sign twice without an override, and that no program could detect. {@code docs/halted-chain.md} must name each. */
     enum Limit {
         /** The state file is not the last one, and no node that is read shows the later signature. */
         OLD_STATE_FILE,

@@ -1168,7 +1168,7 @@ public enum MessageCode implements ProblemCode {
                     + " that may hold the key's last vote, or your nodes have not heard enough other validators."
                     + " Nothing was changed.",
             "Check the nodes that the message names. If a node is unreliable, add a second node with --rpc. For"
-                    + " a halted chain, see security.md#sign-on-a-halted-chain."),
+                    + " a halted chain, see halted-chain.md."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
@@ -1245,7 +1245,7 @@ public enum MessageCode implements ProblemCode {
                     + " not seen them yet. It keeps watching the chain for as long as it is the leader.",
             "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain is"
                     + " halted and waiting for this validator, follow `raftkms status`. The key may already have voted at"
-                    + " the halted height, so read security.md#sign-on-a-halted-chain first."),
+                    + " the halted height, so read halted-chain.md first."),
     TAKE_OVER_REFUSED(
             2545,
             ExitCode.REFUSED,

@@ -40,7 +40,7 @@ public final class KeyReadiness {
         this.definedOn = DefinedChain.byChainAndMember(members).getOrDefault(id, Map.of());
     }
 
-    /** All findings, for the planner. */
+    /** All findings, for the gate. */
     public Holders holders() {
         Optional<Failure> unreachable = unreachable();
         List<String> notes = new ArrayList<>(notes());

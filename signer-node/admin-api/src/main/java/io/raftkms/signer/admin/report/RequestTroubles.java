@@ -120,7 +120,7 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
                 .ofRequests(otherAddress);
     }
 
-    /** The planner's table for a key, by the ledger and RPC alone. */
+    /** The gate's table for a key, by the ledger and RPC alone. */
     NextStep nextStep(KeyReport key) {
         OptionalLong halted = chain.haltedAt().map(OptionalLong::of).orElseGet(OptionalLong::empty);
         return nextStep(key, situation(new Holder(HolderKind.THIS_MEMBER, report.self()), halted));

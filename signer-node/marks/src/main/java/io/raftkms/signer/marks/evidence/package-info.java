@@ -1,5 +1,5 @@
 /**
- * Asks the known nodes of a chain what a key has signed, and turns their answers into the facts that the planner
+ * Asks the known nodes of a chain what a key has signed, and turns their answers into the facts that the gate
  * needs.
  */
 package io.raftkms.signer.marks.evidence;

@@ -1,5 +1,7 @@
 package io.raftkms.signer.marks.plan;
 
+import io.raftkms.signer.admin.api.OtherChain;
+
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.rpc.NodeStatus;
@@ -18,7 +20,9 @@ import java.util.OptionalLong;
 final class ScriptedChain implements ChainProbe {
     static final String OTHER = "F".repeat(40);
 
-    long newest = 100;
+    private static final OtherChain OTHER_CHAIN = new OtherChain("chain-2", "first", false);
+
+ long newest = 100;
     long earliest = 1;
     long firstHeight = 1;
     String nodeKey = OTHER;
@@ -39,6 +43,8 @@ final class ScriptedChain implements ChainProbe {
     boolean unreadable;
     boolean hidesVotes;
     boolean hasGivenNodes;
+ boolean usesRelays;
+ boolean otherChain;
     boolean hasRpc = true;
     LinkedNodes linked = LinkedNodes.of(List.of("link-1"));
     Instant readAt = Instant.EPOCH;
@@ -65,7 +71,12 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public boolean usesRelays() {
-        return false;
+        return usesRelays;
+    }
+
+    @Override
+    public Optional<Mismatch> mismatch() {
+        return otherChain ? Optional.of(new Mismatch(OTHER_CHAIN, false, true)) : Optional.empty();
     }
 
     @Override

@@ -188,7 +188,7 @@ public record ClusterRecovery(
         });
     }
 
-    /** The planner's guards. No member runs, so this command reads the chain. */
+    /** The gate's guards. No member runs, so this command reads the chain. */
     private ChainGuards guards(KeyId key) {
         Clock clock = environment.clock();
         return new ChainGuards(key, Arguments.usage(() -> RpcProbe.of(key, chain.nodes(), clock)), clock.instant());

@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the planner has chosen. */
+/** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the gate has chosen. */
 public final class StateImport {
     /** The condition under which a state file is evidence. Only the operator can know that it holds. */
     public static final String ONLY_THE_LAST =
