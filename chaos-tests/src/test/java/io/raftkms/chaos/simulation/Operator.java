@@ -17,8 +17,8 @@ import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.daemon.admin.ConfirmCommands;
 import io.raftkms.signer.marks.plan.ChainProbe;
-import io.raftkms.signer.marks.plan.ConfirmationRule;
 import io.raftkms.signer.marks.plan.Facts;
 import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Intent;
@@ -188,7 +188,7 @@ final class Operator {
     }
 
     Plan confirm() {
-        return submissions.run("state confirm", false, repeated -> ConfirmationRule.plan(key, world.leader.state()));
+        return submissions.run("state confirm", false, repeated -> ConfirmCommands.plan(key, world.leader.state()));
     }
 
     Plan upgrade() {

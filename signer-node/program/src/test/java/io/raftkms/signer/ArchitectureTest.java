@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The rules of docs/internals/architecture.md that Maven's modules do not already enforce. */
 @Tag("slow")
 class ArchitectureTest {
-    private static final String PLANNER = "io.raftkms.signer.marks.plan..";
+    private static final String[] RULES = {"..signer.marks.plan..", "..signer.marks.confirm..", "..signer.marks.exit.."
+    };
 
     /** The commands that work on the files of stopped members. They call the rules as a library. */
     private static final String[] OFFLINE = {
@@ -142,7 +143,7 @@ class ArchitectureTest {
     void plannerReadsNoClockFileNodeOrMember() {
         noClasses()
                 .that()
-                .resideInAPackage(PLANNER)
+                .resideInAnyPackage(RULES)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "java.nio.file..",
@@ -169,8 +170,8 @@ class ArchitectureTest {
 
                 // These two only print a file.
                 .and(not(nameMatching(".*State(Inspect|Verify)Command.*")));
-        DescribedPredicate<JavaClass> rules = resideInAnyPackage(
-                        PLANNER, "io.raftkms.consensus.ledger..", "io.raftkms.consensus.chain..")
+        DescribedPredicate<JavaClass> rules = resideInAnyPackage(RULES)
+                .or(resideInAnyPackage("io.raftkms.consensus.ledger..", "io.raftkms.consensus.chain.."))
                 .or(belongToAnyOf(
                         KeyState.class, ConsensusState.class, OtherValidators.class, ChainSignatures.Search.class));
 

@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.admin;
 
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -12,7 +13,6 @@ import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
-import io.raftkms.signer.marks.plan.ConfirmationRule;
 import io.raftkms.signer.marks.plan.Plan;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
@@ -69,9 +69,27 @@ public final class ConfirmCommands implements RouteGroup {
                 "Add --rpc with the RPC address of a node of the chain, such as http://127.0.0.1:26657.");
     }
 
+    /** Done, wait for the leader's reading, or refuse. */
+    public static Plan plan(KeyId key, Optional<KeyState> state) {
+        String subject = "the key of chain " + key.chainId();
+        KeyState enrolled = state.orElse(null);
+        if (enrolled == null) {
+            return new Plan.Refuse(MessageCode.CONFIRMATION_REFUSED, subject + " is not enrolled");
+        }
+        if (!enrolled.sealed() && enrolled.awaitsConfirmation().isEmpty()) {
+            return new Plan.Done();
+        }
+        return enrolled.sealed() || enrolled.paused()
+                ? new Plan.Refuse(
+                        MessageCode.CONFIRMATION_REFUSED,
+                        subject + " is " + (enrolled.sealed() ? "sealed" : "paused")
+                                + ", so another signer may be using it")
+                : new Plan.Wait(Failure.of(MessageCode.NOT_CONFIRMED_IN_TIME, subject + " has an unconfirmed mark"));
+    }
+
     private ConfirmReport report(KeyId key) {
         Optional<KeyState> state = member.ledger().key(key);
-        Plan plan = ConfirmationRule.plan(key, state);
+        Plan plan = plan(key, state);
         Optional<String> progress = confirmations.progress(key);
         if (plan instanceof Plan.Refuse refuse) {
             // After an alarm, the progress says what has paused the key.

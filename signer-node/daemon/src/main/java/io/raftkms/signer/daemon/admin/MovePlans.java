@@ -13,7 +13,7 @@ import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.definitions.ChainChanges;
 import io.raftkms.signer.home.definitions.ResolvedChain;
-import io.raftkms.signer.marks.plan.RenameRule;
+import io.raftkms.signer.marks.exit.RenameRule;
 import io.vertx.ext.web.Router;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -2,8 +2,8 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.marks.plan.SecondSignerRule;
-import io.raftkms.signer.marks.plan.SeenVote;
+import io.raftkms.signer.marks.confirm.SecondSignerRule;
+import io.raftkms.signer.marks.confirm.SeenVote;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.Commit;

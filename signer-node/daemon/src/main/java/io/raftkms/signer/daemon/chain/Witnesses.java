@@ -2,10 +2,10 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.marks.confirm.ConfirmationRule.NewestBlock;
+import io.raftkms.signer.marks.confirm.SeenVote;
 import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.evidence.RpcSources;
-import io.raftkms.signer.marks.plan.ConfirmationRule.NewestBlock;
-import io.raftkms.signer.marks.plan.SeenVote;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.NodeStatus;

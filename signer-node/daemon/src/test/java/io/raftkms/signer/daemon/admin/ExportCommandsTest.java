@@ -28,7 +28,7 @@ import io.raftkms.signer.admin.api.ExportRequest;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.status.ClusterView;
-import io.raftkms.signer.marks.plan.ExitRule;
+import io.raftkms.signer.marks.exit.ExitRule;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;

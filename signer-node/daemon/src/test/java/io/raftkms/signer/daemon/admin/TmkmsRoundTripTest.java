@@ -28,7 +28,7 @@ import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ExportRequest;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.api.SubmitRequest;
-import io.raftkms.signer.marks.plan.ExitRule;
+import io.raftkms.signer.marks.exit.ExitRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

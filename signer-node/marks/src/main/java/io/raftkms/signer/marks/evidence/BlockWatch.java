@@ -4,7 +4,7 @@ import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.calls.Poller;
-import io.raftkms.signer.marks.plan.SecondSignerRule;
+import io.raftkms.signer.marks.confirm.SecondSignerRule;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.NodeRpc;
 import java.io.IOException;

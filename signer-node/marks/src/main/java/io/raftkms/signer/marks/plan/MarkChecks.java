@@ -164,11 +164,12 @@ final class MarkChecks {
             chainHeight(proposal).filter(far -> requested - far.known() > NEAR).ifPresent(findings::add);
         }
         Optional<ChainGuards.HaltWarning> halt = neededHeight(proposal);
-        // No override makes a chain wait at a height that the mark has closed.
-        halt.ifPresent(found -> findings.addFirst(
-                proposal.announced.isPresent()
-                        ? new Finding.NotWaiting(found.text(), MarkAdvice.NEWEST_BLOCK)
-                        : new Finding.ClosesNeededHeight(found)));
+        if (proposal.announced.isPresent()) {
+            // No override makes a chain wait at a height that the mark has closed.
+            halt.ifPresent(found -> findings.addFirst(new Finding.NotWaiting(found.text(), MarkAdvice.NEWEST_BLOCK)));
+        } else {
+            halt.map(Finding.ClosesNeededHeight::new).ifPresent(findings::add);
+        }
         return findings;
     }
 

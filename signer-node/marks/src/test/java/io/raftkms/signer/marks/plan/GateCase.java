@@ -1,41 +1,42 @@
 package io.raftkms.signer.marks.plan;
 
-import io.raftkms.signer.admin.api.ChainKey;
-import io.raftkms.signer.admin.api.Claim;
-import java.util.stream.Collectors;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.protocol.files.ConsensusAddress;
-import java.time.Duration;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.message.CommandException.Failure;
-import java.nio.file.Files;
-import io.raftkms.signer.marks.origin.FirstMarks;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.admin.report.Holders;
-import io.raftkms.signer.marks.origin.HomeOrigin;
-import io.raftkms.signer.admin.api.HorcruxCosigners;
-import java.time.Instant;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.consensus.ledger.LedgerState;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import io.raftkms.consensus.message.MessageCode;
-import org.jspecify.annotations.NullMarked;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
-import java.util.Set;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.Claim;
+import io.raftkms.signer.admin.api.HorcruxCosigners;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
-import java.nio.charset.StandardCharsets;
 import io.raftkms.signer.admin.api.Statement;
-import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.marks.origin.HomeOrigin;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One row of {@code gate-cases.txt}. The outcome is the first plan: the finding that decides it, or the new mark and its
@@ -73,7 +74,9 @@ record GateCase(String row) {
 
     String outcome(Set<Check> checks, Path home) throws IOException {
         Planned planned = plan(checks, home);
-        String finding = planned.open().map(open -> open.finding().getClass().getSimpleName()).orElse("bad input");
+        String finding = planned.open()
+                .map(open -> open.finding().getClass().getSimpleName())
+                .orElse("bad input");
         return switch (planned.plan()) {
             case Plan.Ask _ -> "ask " + finding;
             case Plan.Wait _ -> "wait " + finding;
@@ -82,20 +85,29 @@ record GateCase(String row) {
             case Gate.Cleared cleared -> {
                 KeyState key = cleared.steps().getLast().next().key(KEY).orElseThrow();
                 boolean wholeHeight = key.mark().endsHeight() || key.mark().height() == 0;
-                yield (wholeHeight ? key.mark().height() : key.mark()) + " " + key.doubt().orElseThrow().trust();
+                yield (wholeHeight ? key.mark().height() : key.mark()) + " "
+                        + key.doubt().orElseThrow().trust();
             }
         };
     }
 
     private Planned plan(Set<Check> checks, Path home) throws IOException {
-        ScriptedChain chain = new ScriptedChain(ConsensusAddress.of(KEY.publicKey()).hex());
+        ScriptedChain chain =
+                new ScriptedChain(ConsensusAddress.of(KEY.publicKey()).hex());
         chain.votesUpTo = 100;
         words(1).forEach(word -> arrange(word, chain));
         List<Long> refused = find(1, "refused").stream().toList();
         Holders holders = new Holders(
-                find(1, "key-unusable").flatMap(any -> OBSTACLE), find(1, "no-link").flatMap(any -> OBSTACLE), List.of(), refused, refused);
+                find(1, "key-unusable").flatMap(any -> OBSTACLE),
+                find(1, "no-link").flatMap(any -> OBSTACLE),
+                List.of(),
+                refused,
+                refused);
         LedgerState ledger = LedgerState.EMPTY;
-        for (Command command : Stream.concat(Stream.of(new Command.FinalizeUpgrade(KnownVersions.newest())), words(0).flatMap(word -> history(word).stream())).toList()) {
+        for (Command command : Stream.concat(
+                        Stream.of(new Command.FinalizeUpgrade(KnownVersions.newest())),
+                        words(0).flatMap(word -> history(word).stream()))
+                .toList()) {
             ledger = Rehearsal.of(ledger, command).next();
         }
         FirstMarks firstMarks = find(0, "recovered").isPresent() ? recovered(home) : FirstMarks.ANY;
@@ -108,11 +120,14 @@ record GateCase(String row) {
                 find(0, "follower").map(any -> "b"),
                 Instant.EPOCH,
                 find(0, "shown").map(height -> ShownPosition.of(precommit(height), "state.json")),
-                find(0, "horcrux").map(left -> new HorcruxCosigners(List.of("a", "b").subList(0, left.intValue()), 2)),
+                find(0, "horcrux")
+                        .map(left -> new HorcruxCosigners(List.of("a", "b").subList(0, left.intValue()), 2)),
                 Optional.empty());
-        Set<Statement> stated = words(3).flatMap(word -> statements(word).stream()).collect(Collectors.toSet());
+        Set<Statement> stated =
+                words(3).flatMap(word -> statements(word).stream()).collect(Collectors.toSet());
         Stage stage = find(3, "dry-run").isPresent() ? Stage.DRY_RUN : Stage.PREPARATION;
-        return Gate.plan(new Intent(KEY, claim(), find(2, "take-over").isPresent(), stage, stated, Map.of()), facts, checks);
+        return Gate.plan(
+                new Intent(KEY, claim(), find(2, "take-over").isPresent(), stage, stated, Map.of()), facts, checks);
     }
 
     private static List<Command> history(Word word) {
@@ -171,15 +186,23 @@ record GateCase(String row) {
             case "waits" -> Set.of(Statement.CHAIN_WAITS);
             case "watch" -> Set.of(Statement.WATCH_FIRST);
             case "dry-run" -> Set.of();
-            default -> Set.of(Statement.valueOf(word.name().toUpperCase(Locale.ROOT).replace('-', '_')));
+            default ->
+                Set.of(Statement.valueOf(word.name().toUpperCase(Locale.ROOT).replace('-', '_')));
         };
     }
 
     private Claim claim() {
-        Optional<Long> height = words(2).map(Word::name).filter(name -> name.matches("[0-9]+")).map(Long::valueOf).findFirst();
+        Optional<Long> height = words(2).map(Word::name)
+                .filter(name -> name.matches("[0-9]+"))
+                .map(Long::valueOf)
+                .findFirst();
         Optional<Claim> byWord = find(2, "file")
                 .<Claim>map(at -> new Claim.FromFiles(
-                        List.of(new SignerFile("state.json", ("{\"height\":\"" + at + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8))), true))
+                        List.of(new SignerFile(
+                                "state.json",
+                                ("{\"height\":\"" + at + "\",\"round\":0,\"step\":3}")
+                                        .getBytes(StandardCharsets.UTF_8))),
+                        true))
                 .or(() -> find(2, "new-chain").map(first -> new Claim.FirstMark(new Enrolment.NewChain(first))));
         Word command = words(2).findFirst().orElseThrow();
         return byWord.orElseGet(() -> switch (command.name()) {
@@ -192,17 +215,25 @@ record GateCase(String row) {
     }
 
     private static FirstMarks recovered(Path home) throws IOException {
-        List<ChainKey> keys = List.of(new ChainKey(KEY.chainId(), KEY.publicKey().hex()));
-        Files.writeString(home.resolve(HomeOrigin.FILE), HomeOrigin.of(HomeOrigin.RECOVER, "lost", keys).text());
+        List<ChainKey> keys =
+                List.of(new ChainKey(KEY.chainId(), KEY.publicKey().hex()));
+        Files.writeString(
+                home.resolve(HomeOrigin.FILE),
+                HomeOrigin.of(HomeOrigin.RECOVER, "lost", keys).text());
         return FirstMarks.of(home);
     }
 
     private Optional<Long> find(int column, String name) {
-        return words(column).filter(word -> word.name().equals(name)).map(Word::number).findFirst();
+        return words(column)
+                .filter(word -> word.name().equals(name))
+                .map(Word::number)
+                .findFirst();
     }
 
     private Stream<Word> words(int column) {
-        return Stream.of(column(column).split(" +", -1)).filter(text -> !text.isEmpty()).map(Word::of);
+        return Stream.of(column(column).split(" +", -1))
+                .filter(text -> !text.isEmpty())
+                .map(Word::of);
     }
 
     private String column(int index) {

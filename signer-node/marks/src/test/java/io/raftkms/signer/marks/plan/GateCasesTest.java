@@ -1,27 +1,28 @@
 package io.raftkms.signer.marks.plan;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.EnumSet;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.admin.api.Statement;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.jspecify.annotations.NullMarked;
 import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import io.raftkms.signer.admin.api.Statement;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the table {@code gate-cases.txt}, and compares the gate's own tables with it and with the manual. */
 @NullMarked
@@ -90,7 +91,9 @@ class GateCasesTest {
             if (rule.unless().length > 0 && rule.then() != Finding.Reaction.OFFER) {
                 inCode.put(
                         kind.getSimpleName(),
-                        Stream.of(rule.unless()).map(waiver -> "`" + IN_MANUAL.get(waiver) + "`").collect(Collectors.joining(", ")));
+                        Stream.of(rule.unless())
+                                .map(waiver -> "`" + IN_MANUAL.get(waiver) + "`")
+                                .collect(Collectors.joining(", ")));
             }
         });
 

@@ -1,9 +1,8 @@
 package io.raftkms.signer.marks.plan;
 
-import io.raftkms.signer.admin.api.OtherChain;
-
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
@@ -22,7 +21,7 @@ final class ScriptedChain implements ChainProbe {
 
     private static final OtherChain OTHER_CHAIN = new OtherChain("chain-2", "first", false);
 
- long newest = 100;
+    long newest = 100;
     long earliest = 1;
     long firstHeight = 1;
     String nodeKey = OTHER;
@@ -43,8 +42,8 @@ final class ScriptedChain implements ChainProbe {
     boolean unreadable;
     boolean hidesVotes;
     boolean hasGivenNodes;
- boolean usesRelays;
- boolean otherChain;
+    boolean usesRelays;
+    boolean otherChain;
     boolean hasRpc = true;
     LinkedNodes linked = LinkedNodes.of(List.of("link-1"));
     Instant readAt = Instant.EPOCH;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.exit;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
@@ -160,7 +160,7 @@ public record RenameRule(
                             " && ",
                             Remedy.run("resume").chain(id)));
         }
-        if (unused && Proposal.isTrusted(key)) {
+        if (unused && key.doubt().stream().allMatch(doubt -> doubt.trust().allowsSigning())) {
             return Change.RAISE;
         }
         throw refuse(

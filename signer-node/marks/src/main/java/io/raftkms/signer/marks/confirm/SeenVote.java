@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.HeightRoundStep;

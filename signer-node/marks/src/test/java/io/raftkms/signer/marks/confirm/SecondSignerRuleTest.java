@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.marks.plan.SecondSignerRule.Facts;
-import io.raftkms.signer.marks.plan.SecondSignerRule.Watch;
+import io.raftkms.signer.marks.confirm.SecondSignerRule.Facts;
+import io.raftkms.signer.marks.confirm.SecondSignerRule.Watch;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.exit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.RecentReservations;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 /** Why {@link ConfirmationRule} does not confirm a mark yet. */
 public enum ConfirmationWait {

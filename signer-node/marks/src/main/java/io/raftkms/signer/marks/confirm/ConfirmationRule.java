@@ -1,20 +1,17 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
-import io.raftkms.consensus.message.CommandException.Failure;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.Jump;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.marks.plan.SecondSignerRule.Facts;
-import io.raftkms.signer.marks.plan.SecondSignerRule.Watch;
+import io.raftkms.signer.marks.confirm.SecondSignerRule.Facts;
+import io.raftkms.signer.marks.confirm.SecondSignerRule.Watch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -126,24 +123,6 @@ public final class ConfirmationRule {
             }
         }
         return withoutOtherSigner(key, attempt, block, now);
-    }
-
-    /** For an operator who waits for the confirmation: done, wait for the leader's reading, or refuse. */
-    public static Plan plan(KeyId key, Optional<KeyState> state) {
-        String subject = "the key of chain " + key.chainId();
-        KeyState enrolled = state.orElse(null);
-        if (enrolled == null) {
-            return new Plan.Refuse(MessageCode.CONFIRMATION_REFUSED, subject + " is not enrolled");
-        }
-        if (!enrolled.sealed() && enrolled.awaitsConfirmation().isEmpty()) {
-            return new Plan.Done();
-        }
-        return enrolled.sealed() || enrolled.paused()
-                ? new Plan.Refuse(
-                        MessageCode.CONFIRMATION_REFUSED,
-                        subject + " is " + (enrolled.sealed() ? "sealed" : "paused")
-                                + ", so another signer may be using it")
-                : new Plan.Wait(Failure.of(MessageCode.NOT_CONFIRMED_IN_TIME, subject + " has an unconfirmed mark"));
     }
 
     private static Outcome withoutOtherSigner(KeyState key, Attempt attempt, NewestBlock block, Instant now) {

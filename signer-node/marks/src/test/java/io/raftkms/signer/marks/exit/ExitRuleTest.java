@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.exit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +18,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.marks.export.FinalState;
+import io.raftkms.signer.marks.plan.Plan;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.confirm;
 
 /** What a vote on the chain proves, as {@link SecondSignerRule} decides. */
 public enum VoteFinding {

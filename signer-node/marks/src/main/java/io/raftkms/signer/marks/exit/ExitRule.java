@@ -1,4 +1,4 @@
-package io.raftkms.signer.marks.plan;
+package io.raftkms.signer.marks.exit;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
@@ -14,6 +14,8 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ExitRequest;
 import io.raftkms.signer.marks.export.FinalState;
+import io.raftkms.signer.marks.plan.Gate;
+import io.raftkms.signer.marks.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
