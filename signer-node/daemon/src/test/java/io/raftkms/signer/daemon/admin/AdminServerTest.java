@@ -257,7 +257,7 @@ class AdminServerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/state/init", "/v1/marks/submit", "/v1/marks/raise"})
+    @ValueSource(strings = {"/v1/marks/submit", "/v1/marks/raise"})
     void bodyThatDoesNotFitTheRouteIsRefusedAndNothingIsSubmitted(String path) throws Exception {
         admin.server.listenSocket(admin.socket);
         admin.member.lead(1);

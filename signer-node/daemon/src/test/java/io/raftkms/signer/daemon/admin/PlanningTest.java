@@ -81,7 +81,8 @@ class PlanningTest {
         // The key may have prevoted since, so it is enrolled without trust.
         assertThat(((Gate.Cleared) planned.plan()).commands())
                 .hasExactlyElementsOfTypes(Command.Enrol.class, Command.Resume.class);
-        assertThat(planned.unchecked().orElseThrow()).doesNotContain("could not check");
+        assertThat(planned.unchecked()).isEmpty();
+assertThat(planned.result().orElseThrow().note()).isNotBlank();
         assertRefused(plan(firstMark(new HeightRoundStep(LAST, 0, Step.PREVOTE))));
         assertThat(member.submitted).isEmpty();
     }

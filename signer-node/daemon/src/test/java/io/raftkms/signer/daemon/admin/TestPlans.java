@@ -1,5 +1,9 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
@@ -25,8 +29,15 @@ import org.jspecify.annotations.NullMarked;
 record TestPlans(PlanCommands commands) {
     private static final String CHAIN = "chain-1";
 
-    /** @param directory the member's data directory */
+    /**
+     * The other members answer the plan's questions from now on.
+     *
+     * @param directory the member's data directory
+     */
     static TestPlans of(FakeMember member, LedgerCommands ledger, Path directory) {
+        MemberPlace place = new MemberPlaceBuilder().entryVersion(1).build();
+        byte[] facts = AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
+        List.of(FakeMember.B, FakeMember.C).forEach(other -> member.answerStatus(other, facts));
         return new TestPlans(new PlanCommands(
                 member,
                 TestLedger.view(member, List::of),
