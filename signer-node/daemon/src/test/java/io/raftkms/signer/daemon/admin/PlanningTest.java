@@ -82,7 +82,7 @@ class PlanningTest {
         assertThat(((Gate.Cleared) planned.plan()).commands())
                 .hasExactlyElementsOfTypes(Command.Enrol.class, Command.Resume.class);
         assertThat(planned.unchecked()).isEmpty();
-assertThat(planned.result().orElseThrow().note()).isNotBlank();
+        assertThat(planned.result().orElseThrow().note()).isNotBlank();
         assertRefused(plan(firstMark(new HeightRoundStep(LAST, 0, Step.PREVOTE))));
         assertThat(member.submitted).isEmpty();
     }

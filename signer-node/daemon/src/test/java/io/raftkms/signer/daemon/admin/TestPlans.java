@@ -1,12 +1,9 @@
 package io.raftkms.signer.daemon.admin;
 
-import io.raftkms.signer.admin.report.MemberFactsBuilder;
-import io.raftkms.signer.admin.report.MemberPlaceBuilder;
-import io.raftkms.signer.admin.report.MemberPlace;
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.Claim;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.PlanReport;
@@ -14,10 +11,14 @@ import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.api.SubmitRequest;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.marks.plan.Claims;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ record TestPlans(PlanCommands commands) {
                 TestLedger.view(member, List::of),
                 ledger,
                 id -> new ResolvedChain(id, Optional.empty(), Optional.empty(), List.of(), List.of()),
-                new ShownPositions(member, directory, Runnable::run)));
+                new ShownPositions(member, directory, Runnable::run, Clock.systemUTC())));
     }
 
     static SubmitRequest newChain(long initialHeight) {
