@@ -137,7 +137,7 @@ class LedgerCommandsTest {
     void unknownOutcomeIsReportedAsSuch() {
         FakeMember silent = new FakeMember();
         silent.lead(1);
-        
+
         CompletableFuture<EnrolmentReport> report =
                 plans(silent, () -> FirstMarks.ANY, FIRST).commands().submit(newChain(1), false);
 
