@@ -33,6 +33,10 @@ final class AdviceConditions {
         operator = scene.operator;
     }
 
+    boolean arePossible(List<Remedy> remedies, Advice advice) {
+        return remedies.stream().allMatch(remedy -> isPossible(remedy, advice));
+    }
+
     /** Whether the operator has what the placeholders stand for, and the statements of the options are true. */
     boolean isPossible(Remedy remedy, Advice advice) {
         List<String> arguments = remedy.arguments();

@@ -163,16 +163,18 @@ final class AdviceTrial {
                 .toList();
         List<Remedy> remedies =
                 offered.stream().filter(remedy -> !remedy.optional()).toList();
-        boolean blocked = !remedies.stream().allMatch(remedy -> conditions.isPossible(remedy, advice));
+        boolean blocked = !conditions.arePossible(remedies, advice);
         if (remedies.isEmpty() || blocked) {
             // The restart that follows an override is no alternative to it.
             boolean hasOverride = offered.stream().anyMatch(RemedyWords::isOverride);
-            remedies = offered.stream()
+            List<Remedy> optional = offered.stream()
                     .filter(remedy -> !hasOverride || remedy.action() == RemedyAction.RUN)
-                    .filter(remedy ->
-                            (alternatives || blocked) && remedy.optional() && conditions.isPossible(remedy, advice))
-                    .limit(1)
+                    .filter(remedy -> (alternatives || blocked) && remedy.optional())
                     .toList();
+            remedies = RemedyWords.ways(optional).stream()
+                    .filter(way -> conditions.arePossible(way, advice))
+                    .findFirst()
+                    .orElse(List.of());
         }
         if (remedies.isEmpty()) {
             return false;

@@ -7,6 +7,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.Statement;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,18 @@ final class RemedyWords {
     /** Such advice is for a chain that may need the validator. */
     static boolean offersInit(Advice advice) {
         return advice.remedies().stream().anyMatch(remedy -> name(remedy).equals("state init"));
+    }
+
+    /** Each way is one command, except that a takeover that does not wait leads on to the raise after it. */
+    static List<List<Remedy>> ways(List<Remedy> alternatives) {
+        List<List<Remedy>> ways = new ArrayList<>();
+        for (Remedy remedy : alternatives) {
+            boolean continues = !ways.isEmpty()
+                    && ways.getLast().getLast().arguments().contains("--no-wait")
+                    && name(remedy).equals("state raise");
+            ways.add(continues ? List.of(ways.removeLast().getLast(), remedy) : List.of(remedy));
+        }
+        return ways;
     }
 
     static boolean isOverride(Remedy remedy) {
@@ -67,6 +80,7 @@ final class RemedyWords {
                 "--old-signer-stopped", List.of(Statement.OLD_SIGNER_STOPPED),
                 "--chain-waits", List.of(Statement.CHAIN_WAITS),
                 "--ignore-rpc", List.of(Statement.IGNORE_RPC),
+                "--not-rolled-back", List.of(Statement.NOT_ROLLED_BACK),
                 "--yes", List.of(Statement.CHAIN_HEIGHT, Statement.HALTED_HEIGHT));
         Set<Statement> stated = EnumSet.noneOf(Statement.class);
         remedy.arguments().forEach(word -> stated.addAll(options.getOrDefault(word, List.of())));

@@ -79,6 +79,9 @@ final class TakeOverModel {
             scene.restartNode();
             return Optional.empty();
         }
+        if (remedy.arguments().contains("--no-wait")) {
+            return Optional.empty();
+        }
         scene.startNode();
         for (int look = 0; look < AdviceScene.LOOKS && !scene.signsSoon(); look++) {
             if (scene.waitsAt().isPresent()
@@ -178,9 +181,9 @@ final class TakeOverModel {
                         : operator.firstPlan(scene.intent(opening(), SUSPECTED_HALT)) instanceof Plan.Ask ask
                                 && ask.statement() == Statement.NEVER_SIGNED);
         Advice printed = options.withoutQuestions(used.stream().toList(), scene.waitsAt(), rejected);
-        boolean omits = printed.remedies().stream()
-                .noneMatch(remedy ->
-                        remedy.arguments().contains("--chain-waits") && conditions.isPossible(remedy, printed));
+        boolean omits = RemedyWords.ways(printed.remedies()).stream()
+                .noneMatch(way ->
+                        way.getLast().arguments().contains("--chain-waits") && conditions.arePossible(way, printed));
         if (!omits) {
             return printed;
         }
