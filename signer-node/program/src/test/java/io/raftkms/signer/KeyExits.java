@@ -47,6 +47,7 @@ final class KeyExits {
             io/raftkms/.*/NewFiles.write\\w+
             io/raftkms/.*/SecretFile.create
             io/raftkms/.*/AdminJson.(bytes|text|compact)
+            io/raftkms/.*/PrintedJson.text
             com/fasterxml/jackson/.*[.](writeValue\\w*|valueToTree|convertValue)
             java/nio/file/Files.(write\\w*|copy|newOutputStream|newBufferedWriter|newByteChannel)
             java/nio/channels/\\w+.write

@@ -162,7 +162,11 @@ public record ChainDefinition(
 
     /** Whether a second signer pauses the key. It does unless the operator has turned that off. */
     public boolean stopOnForeignSignature() {
-        return namedStop().orElse(true);
+        return stops(storedStop);
+    }
+
+    static boolean stops(Boolean stored) {
+        return decodeStop(stored).orElse(true);
     }
 
     /** The setting {@code stop_on_foreign_signature}; empty if the chain has none. */

@@ -38,4 +38,20 @@ class StoredStopTest {
         assertThat(Json.STRICT.readValue(stored, ChainDefinition.class)).isEqualTo(chain);
         assertThat(chain.stopOnForeignSignature()).isEqualTo(stops);
     }
+
+    @ParameterizedTest
+    @CsvSource({", true", "true, true", "false, false"})
+    void printedChainSaysWhatAppliesAndDiffersInNothingElse(@Nullable Boolean named, boolean stops) throws IOException {
+        String key = SecretSeed.random(new SecureRandom()).publicKey().hex();
+        ChainDefinition chain = new ChainDraft("c", key, null)
+                .stopOnForeignSignature(Optional.ofNullable(named))
+                .definition();
+
+        String printed = PrintedJson.text(chain);
+
+        ObjectNode sent = (ObjectNode) Json.STRICT.readTree(AdminJson.bytes(chain));
+        assertThat(Json.STRICT.readTree(printed)).isEqualTo(sent.put("stop_on_foreign_signature", stops));
+        assertThat(AdminJson.read(AdminJson.bytes(chain), ChainDefinition.class))
+                .isEqualTo(chain);
+    }
 }

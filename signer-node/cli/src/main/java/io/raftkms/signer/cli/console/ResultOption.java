@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.console;
 
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.FailureReport;
+import io.raftkms.signer.admin.api.PrintedJson;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +22,7 @@ public final class ResultOption {
     public void print(Object result, Consumer<PrintWriter> text) {
         PrintWriter out = command.commandLine().getOut();
         if (asJson) {
-            out.println(AdminJson.text(result));
+            out.println(PrintedJson.text(result));
         } else {
             text.accept(out);
         }

@@ -4,6 +4,7 @@ import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
@@ -11,6 +12,7 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.cli.chain.OldHomes;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.nio.file.Files;
@@ -92,6 +94,9 @@ class ChainSourcesTest {
                 .filteredOn(ChainDefinition::stopOnForeignSignature)
                 .extracting(ChainDefinition::id)
                 .containsExactly("blind", CHAIN, "on");
+        assertThat(Json.STRICT.readTree(works("chain export --json")).findValues("stop_on_foreign_signature"))
+                .extracting(JsonNode::toString)
+                .containsExactly("true", "true", "false", "true");
         Run doctor = run("doctor");
         List<String> advice = doctor.out()
                 .lines()
