@@ -39,7 +39,10 @@ final class Readers {
             entry("signer.home.OwnProgram", "/proc, from the kernel"),
             entry("signer.daemon.chain.HostLoad", "/proc, from the kernel"),
             entry("signer.daemon.chain.TmkmsWatch", "hands the bytes to StateFile"),
-            entry("signer.operator.doctor.NodeKeyFiles", "matches the first bytes of a file against a pattern"),
+            entry(
+                    "signer.operator.doctor.NodeKeyFiles",
+                    "matches files against patterns, and hands the bytes to StateFile"),
+            entry("signer.operator.doctor.ProcessSockets", "/proc, from the kernel"),
             entry("signer.daemon.relay.RelayAdmin", "the name of its host, from the kernel"),
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.home.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),

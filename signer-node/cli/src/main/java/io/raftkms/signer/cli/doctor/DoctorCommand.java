@@ -15,7 +15,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -46,7 +45,7 @@ public final class DoctorCommand extends BaseCommand implements ReadsAsCaller {
     @Mixin
     private ResultOption result;
 
-    private NodeKeyFiles nodeKeys = new NodeKeyFiles(Map.of());
+    private NodeKeyFiles nodeKeys = NodeKeyFiles.NONE;
 
     DoctorCommand(Environment environment) {
         super(environment);
