@@ -678,6 +678,10 @@
                  Only the first server in a process reads this property. -->
             <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Otherwise members call port 26657 of every host that a test names. -->
+            <RAFTKMS_USUAL_RPC_PORT>off</RAFTKMS_USUAL_RPC_PORT>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

@@ -6,6 +6,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=.ci/setup
 . "$root/.ci/setup"
+# Otherwise members call port 26657 of every host that a suite names.
+export RAFTKMS_USUAL_RPC_PORT=off
 
 # ---- checks ----
 passed=0

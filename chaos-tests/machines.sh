@@ -150,11 +150,14 @@ make_network() {
   ip address add 10.0.0.254/24 dev lan
   # Without an address of its own, the bridge takes that of a port, and changes it when that host is powered off.
   ip link set lan address 02:00:00:00:00:fe up
-  mkdir -p "$layer"/{etc/{sudoers.d,systemd/system,ssh/ssh_config.d,ssh/sshd_config.d},usr/local/bin}
+  mkdir -p "$layer"/{etc/{sudoers.d,systemd/system,systemd/system.conf.d,ssh/ssh_config.d,ssh/sshd_config.d},usr/local/bin}
   printf '%s\n' "127.0.0.1 localhost" "$@" >"$layer/etc/hosts"
   : >"$layer/etc/resolv.conf"
   : >"$layer/etc/machine-id"
   ln -s /dev/null "$layer/etc/systemd/system/console-getty.service"
+  # The setting of library.sh: for services, and for sudo and ssh.
+  printf '%s\n' '[Manager]' 'DefaultEnvironment=RAFTKMS_USUAL_RPC_PORT=off' >"$layer/etc/systemd/system.conf.d/no-usual-rpc.conf"
+  echo RAFTKMS_USUAL_RPC_PORT=off >"$layer/etc/environment"
   echo 'you ALL=(ALL) NOPASSWD: ALL' >"$layer/etc/sudoers.d/you"
   ssh-keygen -q -t ed25519 -N '' -f "$work/id_ed25519"
   cp "$work/id_ed25519.pub" "$layer/etc/ssh/authorized_keys"
@@ -262,13 +265,14 @@ user_home_of() { echo "$work/hosts/$1/home/you"; }
 # Runs the shell commands $2 on host $1, as its user and in that user's home.
 on() {
   nsenter --target "${first_process[$1]}" --mount --uts --ipc --net --pid --setuid 1000 --setgid 1000 \
-    env -i -C /home/you HOME=/home/you USER=you SHELL=/bin/bash TERM=dumb LANG=C.UTF-8 PATH=/usr/local/bin:/usr/bin:/bin bash -o pipefail -c "$2"
+    env -i -C /home/you HOME=/home/you USER=you SHELL=/bin/bash TERM=dumb LANG=C.UTF-8 PATH=/usr/local/bin:/usr/bin:/bin \
+    RAFTKMS_USUAL_RPC_PORT=off bash -o pipefail -c "$2"
 }
 
 # Runs a command on a host, as root.
 root_on() { # HOST COMMAND...
   nsenter --target "${first_process[$1]}" --mount --uts --ipc --net --pid \
-    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin "${@:2}"
+    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin RAFTKMS_USUAL_RPC_PORT=off "${@:2}"
 }
 
 # Installs the file $2 of this machine as a command of host $1.

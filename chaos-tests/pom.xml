@@ -219,6 +219,10 @@
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
             <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Otherwise members call port 26657 of every host that a test names. -->
+            <RAFTKMS_USUAL_RPC_PORT>off</RAFTKMS_USUAL_RPC_PORT>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

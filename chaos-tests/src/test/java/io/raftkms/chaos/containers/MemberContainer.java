@@ -30,6 +30,8 @@ final class MemberContainer {
         return new GenericContainer<>(DockerImageName.parse(IMAGE))
                 .withImagePullPolicy(image -> false)
                 .withLabels(label.asMap())
+                // The nodes' host is the machine that runs the tests, and its port 26657 is not theirs.
+                .withEnv("RAFTKMS_USUAL_RPC_PORT", "off")
                 .withTmpFs(Map.of("/tmp", "size=16m"))
                 .withCreateContainerCmdModifier(command -> {
                     command.withAliases(member).withIpv4Address(bridge.address(member));

@@ -95,7 +95,7 @@ public record ChainSettings(
     static final Key<List<URI>> RPC = Key.unset(
             "rpc",
             ValueTypes.oneOrList(HttpAddress.OF_NODE, 8),
-            "commits are not read",
+            "port 26657 on the host of each direct link, while it answers for this chain",
             "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads each new commit of"
                     + " the chain through RPC. The leader reports if your votes are missing, if the chain halts, or"
                     + " if your validator is not in the validator set. It also reports [signatures from another"
@@ -111,9 +111,9 @@ public record ChainSettings(
     static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.unset(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
-            "`true` if the chain has `rpc`",
+            "`true`",
             "Pause the key on all members if a commit shows that another signer has used the key. The key stays"
-                    + " paused until you run `raftkms resume`. Requires `rpc`.");
+                    + " paused until you run `raftkms resume`. To write `true`, also set `rpc`.");
     static final Key<Boolean> IN_CLUSTER = Key.optional(
             "in_cluster",
             ValueTypes.bool(),

@@ -207,7 +207,7 @@ public final class MarkConfirmations {
         long term = member.leadership().term();
         Optional<Reading> running = Optional.ofNullable(readings.get(key)).filter(one -> one.term() == term);
         RpcAddresses given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
-        RpcSources sources = configured.sources(key.chainId()).with(given);
+        RpcSources sources = configured.sourcesBeside(key.chainId(), given).with(given);
         if (running.filter(one -> one.sources().equals(sources)).isPresent()) {
             return running;
         }

@@ -23,12 +23,14 @@ import io.raftkms.signer.daemon.missed.PageFiles;
 import io.raftkms.signer.marks.rpc.ProposalEvents.Proposed;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** The watches that read chains through RPC. */
 @NullMarked
 record ChainParts(
+        Runnable findRpc,
         CommitWatch commits,
         MissedBlocks missed,
         JailWatch jail,
@@ -60,6 +62,7 @@ record ChainParts(
         BiConsumer<KeyId, Proposed> expect = (key, proposal) ->
                 signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
         return new ChainParts(
+                () -> signing.usualRpc().check(keys.links(), signing.readers().withoutNamedRpc()),
                 commits,
                 missed,
                 new JailWatch(signing.readers(), System::nanoTime, startup.clock(), ChainTasks.threads("jail-reader")),
@@ -118,7 +121,9 @@ record ChainParts(
     void watch(Startup startup, ClusterParts cluster) {
         Duration pause = CommitWatch.CHECK_INTERVAL;
         // On a thread of its own: the work for many chains must not delay any other check.
-        PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
+        ScheduledExecutorService watching = startup.open().addScheduler("commit-watch");
+        PeriodicCheck.startNow(watching, pause, "the search for RPC", findRpc);
+        PeriodicCheck.start(watching, pause, "the commit check", () -> {
             votingShare.follow(commits);
             commits.check();
             missed.check();

@@ -8,8 +8,10 @@ import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.GuessReturns;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.chain.ChainTasks;
 import io.raftkms.signer.daemon.chain.HostLoad;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
+import io.raftkms.signer.daemon.chain.UsualRpc;
 import io.raftkms.signer.daemon.chain.VoteLoad;
 import io.raftkms.signer.daemon.chain.VotingShare;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -51,6 +53,7 @@ record SigningParts(
         SuspectRequests suspects,
         Optional<SignedHeightsFile> signedHeightsFile,
         SignedHeightsRecord signedHeights,
+        UsualRpc usualRpc,
         ChainReaders readers,
         VotingShare votingShare,
         MarkConfirmations confirmations,
@@ -89,10 +92,13 @@ record SigningParts(
         Optional<SignedHeightsFile> file = recordSignedHeights(startup, cluster);
         SignedHeightsRecord signedHeights = file.isPresent() ? file.get() : SignedHeightsRecord.NONE;
         GuessFile signedGuesses = startup.open().add(new GuessFile(cluster.data()));
+        UsualRpc usualRpc =
+                new UsualRpc(UsualRpc.portOfThisProcess(), System::nanoTime, ChainTasks.threads("rpc-search"));
         ChainReaders readers = new ChainReaders(
                 keys::chains,
                 id -> Optional.ofNullable(keys.current().definitions().get(id)),
-                cluster.peers().questions());
+                cluster.peers().questions(),
+                usualRpc::answering);
         VotingShare votingShare = new VotingShare(readers);
         ExecutorService chainReaders =
                 startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("chain-reader")));
@@ -151,6 +157,7 @@ record SigningParts(
                 suspects,
                 file,
                 signedHeights,
+                usualRpc,
                 readers,
                 votingShare,
                 confirmations,

@@ -330,7 +330,7 @@ final class KnownChains {
                     + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
         if (chain.namedStop().orElse(false) && resolve(chain).rpc().isEmpty()) {
-            warnings.add("stop_on_foreign_signature has no effect without rpc.");
+            warnings.add("stop_on_foreign_signature has no effect while the cluster cannot read the chain's RPC.");
         }
         return warnings;
     }
