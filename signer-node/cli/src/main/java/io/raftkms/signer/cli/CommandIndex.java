@@ -191,7 +191,7 @@ public final class CommandIndex {
                 task(
                         "Add a chain",
                         new Entry("add", "Send a chain's key and settings to the members"),
-                        new Entry("leave-horcrux", "Check that this host's Horcrux cosigner has lost a chain's shard"),
+                        new Entry("leave-horcrux", "Check that a Horcrux cosigner has lost its shard"),
                         new Entry("take-over", "Start signing for a prepared chain")),
                 task(
                         "Inspect",
