@@ -68,6 +68,12 @@ public enum Statement {
     /** What an operator types to state {@link #ACCEPT_HALT}. */
     public static final String CONTINUE = "continue";
 
+    /** Whether a script declines the question for this statement, so that the gate's refusal says what to do. */
+    public boolean isDeclinedByScripts() {
+        return Set.of(ALREADY_STOPPED, NO_STATE_FILE, ACCEPT_HALT, NOT_ROLLED_BACK)
+                .contains(this);
+    }
+
     /** Whether this reply to its question makes the statement. The gate itself compares a typed height. */
     public boolean isMadeBy(String reply) {
         return switch (this) {

@@ -54,6 +54,13 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait up to about this many seconds. Default: 60.")
     private int seconds = 60;
 
+    @Option(
+            names = "--not-rolled-back",
+            description =
+                    "Confirm the mark although the chain stood still right after the key's last vote. The validator"
+                            + " can double-sign if the chain was rolled back or restarted since that vote.")
+    private boolean notRolledBack;
+
     StateConfirmCommand(Environment environment) {
         super(environment);
     }
@@ -68,12 +75,13 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
     @Override
     protected ConfirmReport ask(MemberConnection connection) {
         ConfirmRequest request = new ConfirmRequest(
-                key.chainId(), key.publicKey(), rpc, rpcCa.authorities().pem());
+                key.chainId(), key.publicKey(), rpc, rpcCa.authorities().pem(), notRolledBack);
         Remedy same = Remedy.run("state confirm")
                 .with(
                         key.words(),
                         rpc.stream().flatMap(url -> Stream.of("--rpc", url)).toList(),
-                        rpcCa.words());
+                        rpcCa.words())
+                .withIf(notRolledBack, "--not-rolled-back");
         return new MarkChange(environment, connection, same, this::say)
                 .awaitConfirmation(request, Duration.ofSeconds(seconds));
     }

@@ -11,14 +11,17 @@ import io.raftkms.signer.admin.api.ConfirmReport;
 import io.raftkms.signer.admin.api.ConfirmRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.marks.plan.Plan;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Lets the leader confirm a mark by reading the chain: {@link AdminRoute#CONFIRM} of {@link ConfirmRequest} to {@link
@@ -31,8 +34,15 @@ public final class ConfirmCommands implements RouteGroup {
     private final ClusterMember member;
     private final LedgerCommands ledger;
     private final MarkConfirmations confirmations;
+    private final BiConsumer<KeyId, List<Statement>> stated;
 
-    public ConfirmCommands(ClusterMember member, LedgerCommands ledger, MarkConfirmations confirmations) {
+    /** @param stated records the operator's statements, and passes them on to the confirmation */
+    public ConfirmCommands(
+            ClusterMember member,
+            LedgerCommands ledger,
+            MarkConfirmations confirmations,
+            BiConsumer<KeyId, List<Statement>> stated) {
+        this.stated = stated;
         this.member = member;
         this.ledger = ledger;
         this.confirmations = confirmations;
@@ -50,6 +60,9 @@ public final class ConfirmCommands implements RouteGroup {
         ConfirmReport before = report(key);
         if (before.confirmed()) {
             return CompletableFuture.completedFuture(before);
+        }
+        if (request.notRolledBack()) {
+            stated.accept(key, List.of(Statement.NOT_ROLLED_BACK));
         }
         return Arguments.usage(() -> confirmations.confirm(key, RpcAddresses.parse(request.rpc(), request.rpcCa())))
                 .map(ended -> ended.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)

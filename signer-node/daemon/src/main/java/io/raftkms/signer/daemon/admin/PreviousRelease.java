@@ -28,6 +28,7 @@ import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
@@ -87,6 +88,8 @@ final class PreviousRelease {
         PlanRequest intent = SubmitRequest.of(
                         request.chainId(), request.publicKey(), new Claim.HigherMark(Optional.of(floor)))
                 .intent()
+                // That follower has compared the height with the chain, and cannot pass an override on.
+                .stating(Set.of(Statement.ACCEPT_HALT))
                 .statingIf(request.chainWaits(), Statement.CHAIN_WAITS)
                 .statingIf(request.operatorsWord() != null, Statement.IGNORE_RPC);
         return new SubmitRequest(

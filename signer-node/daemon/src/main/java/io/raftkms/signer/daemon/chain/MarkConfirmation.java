@@ -13,6 +13,7 @@ import io.raftkms.signer.marks.confirm.ConfirmationRule.Attempt;
 import io.raftkms.signer.marks.confirm.ConfirmationRule.NewestBlock;
 import io.raftkms.signer.marks.confirm.ConfirmationWait;
 import io.raftkms.signer.marks.confirm.SeenVote;
+import io.raftkms.signer.marks.confirm.Standstill;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.NodeStatus;
@@ -65,6 +66,9 @@ final class MarkConfirmation {
     private Optional<Attempt> witnessed = Optional.empty();
 
     private volatile Run run;
+
+    /** Whether an operator has stated that the chain was not rolled back. */
+    private volatile boolean notRolledBack;
     /** Whether the last attempt to read the newest block has failed. */
     private volatile boolean unreadable;
 
@@ -86,6 +90,8 @@ final class MarkConfirmation {
             WAITING,
             /** Needs an operator if it stays. */
             BLOCKED,
+            /** Needs an operator, or as many blocks as a rollback can have discarded. */
+            ROLLBACK,
             /** Another signer runs, and the key is paused. */
             ALARM
         }
@@ -109,6 +115,9 @@ final class MarkConfirmation {
         OptionalLong judged = OptionalLong.empty();
         /** The highest block that was read. */
         long highest;
+        /** The greatest height that a rollback can have discarded; empty until that was read. */
+        OptionalLong discardedUpTo = OptionalLong.empty();
+
         /** When the witnesses were last asked. */
         OptionalLong lookedNanos = OptionalLong.empty();
         /** Whether commits were compared, and showed no other signer. */
@@ -160,6 +169,11 @@ final class MarkConfirmation {
 
     Progress progress() {
         return progress;
+    }
+
+    /** Takes effect with the next block. */
+    void ruleOutRollback() {
+        notRolledBack = true;
     }
 
     /** Whether nobody has asked for RPC, and there is none at present. The node then waits for nothing. */
@@ -358,6 +372,12 @@ final class MarkConfirmation {
         if (!run.suspect) {
             run.compared = true;
         }
+        if (seen.isEmpty() && mayBeRolledBack(block)) {
+            return new Progress(
+                    Progress.Kind.ROLLBACK,
+                    "the chain stood still right after the key's last vote, as it does for a rollback, so the key may have signed up to height "
+                            + run.discardedUpTo.getAsLong());
+        }
         if (outcome instanceof ConfirmationRule.Wait wait) {
             return describe(wait, block);
         }
@@ -370,6 +390,19 @@ final class MarkConfirmation {
                     confirmed.mark().asMark());
         }
         return Progress.waiting("the chain is at block " + block.height());
+    }
+
+    /** Reads once for each mark, while the confirmation waits for its blocks. */
+    private boolean mayBeRolledBack(NodeStatus block) throws IOException, InterruptedException {
+        if (notRolledBack || !Standstill.mayMatter(state(), block.height())) {
+            return false;
+        }
+        if (run.discardedUpTo.isEmpty()) {
+            run.discardedUpTo = OptionalLong.of(Standstills.find(state(), votes.signatures(), chain, block, nanoTime)
+                    .map(Standstill::discardedUpTo)
+                    .orElse(0L));
+        }
+        return block.height() < run.discardedUpTo.getAsLong();
     }
 
     private Progress describe(ConfirmationRule.Wait wait, NodeStatus block) {

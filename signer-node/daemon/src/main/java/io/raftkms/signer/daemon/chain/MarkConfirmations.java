@@ -2,7 +2,9 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -55,6 +57,9 @@ public final class MarkConfirmations {
     /** The same if votes have no time: ten blocks of two seconds. */
     static final Duration UNDATED_IN_USE = Duration.ofSeconds(20);
 
+    /** How long the statement that a chain was not rolled back holds. */
+    private static final Duration STATEMENT_HOLDS = Duration.ofHours(1);
+
     private final ClusterMember member;
     private final ChainReaders configured;
     private final Executor readers;
@@ -64,6 +69,9 @@ public final class MarkConfirmations {
     private final LedgerCalls ledger;
     private final Map<KeyId, Reading> readings = new ConcurrentSkipListMap<>();
     private final Map<KeyId, Problem> alarms = new ConcurrentSkipListMap<>();
+    /** When an operator has stated that a key's chain was not rolled back. */
+    private final Map<KeyId, Long> notRolledBack = new ConcurrentSkipListMap<>();
+
     private final Map<KeyId, SeenMark> marks = new ConcurrentSkipListMap<>();
 
     /** A mark, and when a request for a jump first met it. */
@@ -118,12 +126,21 @@ public final class MarkConfirmations {
         return reading(key, given).map(reading -> reading.ended().copy());
     }
 
+    /** Lets this member confirm a key's mark although the chain has stood still after the key's last vote. */
+    public void ruleOutRollback(KeyId key) {
+        notRolledBack.put(key, nanoTime.getAsLong());
+    }
+
     /** What the confirmation of a key waits for, or its alarm; empty if its chain is not being read. */
     public Optional<String> progress(KeyId key) {
         return Optional.ofNullable(alarms.get(key))
                 .map(Problem::cause)
                 .or(() -> Optional.ofNullable(readings.get(key))
-                        .map(reading -> reading.confirmation().progress().sentence()));
+                        .map(reading -> reading.confirmation().progress())
+                        .map(progress -> progress.kind() == Progress.Kind.ROLLBACK
+                                ? progress.sentence() + ". "
+                                        + afterStandstill(key.chainId()).sentence()
+                                : progress.sentence()));
     }
 
     /** Problems for the status; none if nothing is wrong. */
@@ -137,11 +154,24 @@ public final class MarkConfirmations {
     private static Optional<Problem> blocked(String chainId, Reading reading) {
         Progress progress = reading.confirmation().progress();
         String cause = "chain " + chainId + ": RPC cannot confirm the high-water mark: " + progress.sentence();
-        Advice advice = progress.readFailed() ? RpcRepair.of(reading.sources()) : Advice.NONE;
-        return progress.kind() == Progress.Kind.BLOCKED
+        boolean rollback = progress.kind() == Progress.Kind.ROLLBACK;
+        Advice repair = progress.readFailed() ? RpcRepair.of(reading.sources()) : Advice.NONE;
+        Advice advice = rollback ? afterStandstill(chainId) : repair;
+        return rollback || progress.kind() == Progress.Kind.BLOCKED
                 ? Optional.of(
                         ProblemKind.CONFIRMATION_BLOCKED.seen(cause, advice).ofChain(chainId))
                 : Optional.empty();
+    }
+
+    private static Advice afterStandstill(String chainId) {
+        return Advice.of(
+                "Give the state file that the old signer wrote last: ",
+                Remedy.run("chain take-over").with(chainId, "--state", Placeholder.STATE_FILE),
+                "\nIf the chain was not rolled back or restarted since the key's last vote, use this override instead: ",
+                Remedy.run("state confirm")
+                        .chain(chainId)
+                        .with("--not-rolled-back")
+                        .asOptional());
     }
 
     private boolean needsRpc(KeyId key) {
@@ -257,6 +287,10 @@ public final class MarkConfirmations {
                 if (since.isPresent()
                         && reading.equals(readings.get(key))
                         && member.leadership().term() == reading.term()) {
+                    Long stated = notRolledBack.get(key);
+                    if (stated != null && nanoTime.getAsLong() - stated < STATEMENT_HOLDS.toNanos()) {
+                        reading.confirmation().ruleOutRollback();
+                    }
                     boolean isNew = reading.confirmation().step(since.get());
                     reading.confirmation().progress().alarm().ifPresent(alarm -> alarms.put(key, alarm));
                     goesOn = awaited(key).isPresent();

@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ReloadReport;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.admin.AdminServer;
@@ -45,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -92,6 +94,12 @@ final class AdminSide {
         SigningParts signing = parts.signing();
         LinkParts links = parts.links();
         ClusterView view = status.view();
+        BiConsumer<KeyId, List<Statement>> stated = (key, statements) -> {
+            cluster.auditStatements(key, statements);
+            if (statements.contains(Statement.NOT_ROLLED_BACK)) {
+                signing.confirmations().ruleOutRollback(key);
+            }
+        };
         LedgerCommands commands = new LedgerCommands(
                 member,
                 view,
@@ -102,7 +110,10 @@ final class AdminSide {
                         signing.readers(),
                         startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("plan"))),
                         startup.clock()),
-                cluster::auditStatements);
+                (key, cleared) -> {
+                    stated.accept(key, cleared.statements());
+                    cleared.operatorsWord().ifPresent(word -> cluster.auditOverride(key, word));
+                });
         ExportSignatures signatures = new ExportSignatures(
                 keys::find, member::ledger, startup.configuration().tls(), startup.random());
         Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(
@@ -146,7 +157,7 @@ final class AdminSide {
                 commands,
                 new PlanCommands(member, view, commands, keys::resolve, shown),
                 shown,
-                new ConfirmCommands(member, commands, signing.confirmations()),
+                new ConfirmCommands(member, commands, signing.confirmations(), stated),
                 exports,
                 new ExitCommands(
                         member, view, commands, exports, key -> keys.find(key).isPresent()),

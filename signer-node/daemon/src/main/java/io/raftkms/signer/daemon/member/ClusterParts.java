@@ -9,6 +9,7 @@ import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RemovalMark;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.daemon.audit.AuditLog.AuditOwner;
@@ -17,11 +18,11 @@ import io.raftkms.signer.daemon.definitions.DefinitionSignal;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.keys.InvitedHost;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
-import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import io.raftkms.signer.signing.threshold.AppliedIndex;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -104,13 +105,12 @@ record ClusterParts(
     }
 
     /** Writes to the audit that a key may sign on the operator's word. */
-    void auditStatements(KeyId key, Gate.Cleared cleared) {
-        audit.ifPresent(log -> {
-            if (!cleared.statements().isEmpty()) {
-                log.statements(key, cleared.statements());
-            }
-            cleared.operatorsWord().ifPresent(word -> log.override(key, word));
-        });
+    void auditOverride(KeyId key, String detail) {
+        audit.ifPresent(log -> log.override(key, detail));
+    }
+
+    void auditStatements(KeyId key, List<Statement> statements) {
+        audit.filter(any -> !statements.isEmpty()).ifPresent(log -> log.statements(key, statements));
     }
 
     /** Writes to the audit that another member has passed on an operator's command. */

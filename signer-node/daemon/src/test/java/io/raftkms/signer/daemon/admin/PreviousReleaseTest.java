@@ -196,9 +196,18 @@ class PreviousReleaseTest {
                     MessageCode.ENROLMENT_REFUSED);
             member.commit(new Command.Enrol(ID, endOf(20)));
             assertFails(() -> call(AdminRoute.RAISE, raiseTo(480, false)), MessageCode.MARK_BELOW_SIGNATURE);
-            assertFails(() -> call(AdminRoute.RAISE, raiseTo(9000, false)), MessageCode.RAISE_REFUSED);
             assertFails(() -> call(AdminRoute.RAISE, raiseTo(495, true)), MessageCode.CHAIN_NOT_WAITING);
             assertThat(member.submitted).isEmpty();
+        }
+
+        /** A follower of 0.4.0 sends such a raise only after the override, which its request cannot carry. */
+        @Test
+        void takesARaiseFarAboveTheChain() {
+            readsANodeAt500WithSignaturesUpTo(490);
+            member.commit(new Command.Enrol(ID, endOf(20)));
+
+            assertThat(call(AdminRoute.RAISE, raiseTo(9000, false)).mark().height())
+                    .isEqualTo(9000);
         }
 
         @ParameterizedTest

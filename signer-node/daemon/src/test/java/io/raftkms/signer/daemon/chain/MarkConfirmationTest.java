@@ -139,6 +139,56 @@ class MarkConfirmationTest {
         assertThat(state().doubt()).isEmpty();
     }
 
+    /** The chain discarded a minute of blocks after the key's vote in block 488, and the takeover could not read it. */
+    @Test
+    void aMarkFromTheChainsHeightIsNotConfirmedUntilTheChainHasPassedWhatARollbackCanHaveDiscarded()
+            throws InterruptedException {
+        MarkConfirmation confirmation = takenOverAfterAStandstill(488);
+
+        read(confirmation, 500, 540);
+        assertThat(state().lacksStateFile()).isTrue();
+        assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
+
+        read(confirmation, 541, 541);
+        assertThat(state().doubt()).isEmpty();
+    }
+
+    @Test
+    void theOperatorCanRuleARollbackOut() throws InterruptedException {
+        MarkConfirmation confirmation = takenOverAfterAStandstill(488);
+        read(confirmation, 500, 503);
+
+        confirmation.ruleOutRollback();
+        read(confirmation, 504, 504);
+
+        assertThat(state().doubt()).isEmpty();
+    }
+
+    @Test
+    void aTakeoverDuringAHaltIsConfirmedAtOnce() throws InterruptedException {
+        read(takenOverAfterAStandstill(500), 503, 505);
+
+        assertThat(state().doubt()).isEmpty();
+    }
+
+    @Test
+    void missingVotesWithoutAStandstillDelayNothing() throws InterruptedException {
+        MarkConfirmation confirmation = takenOverAfterAStandstill(450);
+        node.times(MarkConfirmationTest::headerTime);
+
+        read(confirmation, 500, 502);
+
+        assertThat(state().doubt()).isEmpty();
+    }
+
+    private MarkConfirmation takenOverAfterAStandstill(long lastVote) {
+        signedElsewhere(height -> height <= lastVote);
+        node.times(height -> headerTime(height).minusSeconds(height <= lastVote + 1 ? 60 : 0));
+        member.commit(
+                Command.Enrol.withoutFile(keyId, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty())));
+        return confirmation();
+    }
+
     @Test
     void aSignerThatStillRunsPausesTheKey() throws InterruptedException {
         signedElsewhere(height -> true);

@@ -8,9 +8,11 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Seal;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.marks.export.SealedFile;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -106,6 +108,15 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
     /** Whether the file has a signature of this key on this chain. */
     boolean provesItsPosition() {
         return enrolment instanceof Enrolment.Floor floor && floor.signBytes().isPresent();
+    }
+
+    /** The time of the file's last signature, if that is a verified vote. */
+    Optional<Instant> voteTime() {
+        return enrolment instanceof Enrolment.Floor floor
+                        && floor.signBytes().flatMap(CanonicalMessage::parse).orElse(null)
+                                instanceof CanonicalMessage.CanonicalVote vote
+                ? Optional.of(vote.timestamp())
+                : Optional.empty();
     }
 
     /** An export can be read as a position above the seal, at which nobody has signed. */

@@ -141,9 +141,12 @@ public final class Gate {
                 && proposal.intent.reply(rule.unless()[0]).isEmpty();
     }
 
-    /** A dry run submits nothing, so it shows the question's warning, and goes on. */
+    /** A dry run shows the question's warning, and goes on. That of a script fails where the script would, before the stop. */
     private static boolean onlyTells(Finding finding, Proposal proposal) {
-        return finding.rule().then() == Finding.Reaction.ASK && proposal.intent.isDryRun();
+        Finding.Rule rule = finding.rule();
+        return rule.then() == Finding.Reaction.ASK
+                && proposal.intent.isDryRun()
+                && !(proposal.has(Statement.NO_TERMINAL) && rule.unless()[0].isDeclinedByScripts());
     }
 
     private static boolean isDeclinedOffer(Finding finding, Proposal proposal) {

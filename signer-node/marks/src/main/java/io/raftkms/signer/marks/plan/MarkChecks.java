@@ -7,6 +7,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -181,10 +182,12 @@ final class MarkChecks {
                         ? Optional.of(height)
                         : proposal.guards.haltedAt().map(first -> first - 1));
         boolean proven = proposal.file.filter(ChosenFile::provesItsPosition).isPresent();
-        if (proposal.rpcHeight().isPresent()
-                || proven
-                || proposal.facts.observed().isPresent()) {
-            return newest.map(height -> new Finding.FarAboveChain(height, true));
+        if (proposal.rpcHeight().isPresent()) {
+            return newest.filter(any -> !isSignedAfterNewestBlock(proposal))
+                    .map(height -> new Finding.FarAboveChain(height, true));
+        }
+        if (proven || proposal.facts.observed().isPresent() || proposal.source == Proposal.Source.INHERITED) {
+            return Optional.empty();
         }
         // A state file is expected above the mark of a key that does not sign here.
         Optional<KeyState> current = proposal.before.filter(state -> !state.sealed()
@@ -199,6 +202,19 @@ final class MarkChecks {
                 .flatMap(Function.identity())
                 .max(Comparator.naturalOrder())
                 .map(height -> new Finding.FarAboveChain(height, false));
+    }
+
+    /** A verified vote that is newer than the node's newest block shows that the node is behind. */
+    private static boolean isSignedAfterNewestBlock(Proposal proposal) {
+        Optional<Instant> signed = proposal.file
+                .filter(file -> file.enrolment().mark().equals(proposal.requested))
+                .flatMap(ChosenFile::voteTime);
+        return proposal.chain
+                .status()
+                .found()
+                .filter(node -> node.height() > 0
+                        && signed.filter(node.time()::isBefore).isPresent())
+                .isPresent();
     }
 
     /**

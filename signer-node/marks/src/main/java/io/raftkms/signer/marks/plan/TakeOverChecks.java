@@ -5,6 +5,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.confirm.Standstill;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +23,6 @@ final class TakeOverChecks {
 
     /** The blocks of that time on the fastest chains. */
     private static final long SEARCHED_BLOCKS = 300;
-
-    /** For rounds that the stopped validator should have proposed. A rollback stops a chain for longer. */
-    private static final Duration SLOW_ROUNDS = Duration.ofSeconds(10);
 
     private TakeOverChecks() {}
 
@@ -123,7 +121,7 @@ final class TakeOverChecks {
         }
         long newest = proposal.rpcHeight().orElse(0L);
         boolean missing = newest > 0
-                && proposal.mark().height() - newest <= MarkChecks.NEAR
+                && proposal.requested.height() - newest <= MarkChecks.NEAR
                 && proposal.chain
                         .validators()
                         .found()
@@ -153,7 +151,7 @@ final class TakeOverChecks {
                 .found()
                 .filter(pace -> blocks <= MarkChecks.NEAR || pace.elapsed().compareTo(JUST_STOPPED) <= 0)
                 .filter(pace -> pace.elapsed()
-                                .compareTo(pace.usual().multipliedBy(2 * blocks).plus(SLOW_ROUNDS))
+                                .compareTo(pace.usual().multipliedBy(2 * blocks).plus(Standstill.SLOW_ROUNDS))
                         <= 0)
                 .isPresent();
     }

@@ -121,9 +121,8 @@ final class Wording {
                                         + " first command with the override --ignore-horcrux. Otherwise, the validator can double-sign."));
             case Finding.VotesMissing(long height) ->
                 noTakeOver(
-                        "the validator is active, but the newest blocks of " + id
-                                + " lack its votes, as they do after a rollback. "
-                                + "The key may have signed above height " + height,
+                        "the validator is active, but no vote of it was found in the newest blocks of " + id
+                                + ", as after a rollback. " + "The key may have signed above height " + height,
                         ways.afterMissingVotes());
             case Finding.HeightUnknown _ ->
                 noTakeOver(

@@ -31,7 +31,7 @@ class GateCasesTest {
             Map.entry(Statement.OLD_SIGNER_STOPPED, "--old-signer-stopped"),
             Map.entry(Statement.NEW_CHAIN, "--new-chain"),
             Map.entry(Statement.IGNORE_HORCRUX, "--ignore-horcrux"),
-            Map.entry(Statement.NOT_ROLLED_BACK, "--not-rolled-back"),
+            Map.entry(Statement.NOT_ROLLED_BACK, Statement.NEVER + " --not-rolled-back"),
             Map.entry(Statement.IGNORE_HIGHER_STATE, "--ignore-higher-state"),
             Map.entry(Statement.NEVER_USED_ELSEWHERE, "--never-used-elsewhere"),
             Map.entry(Statement.CHAIN_HEIGHT, "--yes"),
@@ -92,7 +92,9 @@ class GateCasesTest {
                 inCode.put(
                         kind.getSimpleName(),
                         Stream.of(rule.unless())
-                                .map(waiver -> "`" + IN_MANUAL.get(waiver) + "`")
+                                .flatMap(waiver ->
+                                        Stream.of(IN_MANUAL.get(waiver).split(" ", -1)))
+                                .map(word -> "`" + word + "`")
                                 .collect(Collectors.joining(", ")));
             }
         });

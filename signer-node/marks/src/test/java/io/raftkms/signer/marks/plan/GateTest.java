@@ -266,6 +266,7 @@ class GateTest {
 
     @Test
     void resetChainIsNamedBeforeTheFirstQuestionAndLowersNothing() {
+        chain.votesUpTo = 100;
         sealAt(5_000_000);
 
         assertThat(planned(Intent.takeOver(KEY, FROM_CHAIN)).notes())

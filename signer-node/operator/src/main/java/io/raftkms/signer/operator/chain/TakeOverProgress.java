@@ -324,7 +324,8 @@ public final class TakeOverProgress {
                             key.chainId(),
                             key.publicKey().hex(),
                             givenRpc.texts(),
-                            givenRpc.authorities().pem()));
+                            givenRpc.authorities().pem(),
+                            false));
             once(answer.confirmed() ? "mark confirmed" : "waiting: " + answer.waiting());
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {

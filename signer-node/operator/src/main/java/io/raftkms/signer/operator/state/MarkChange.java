@@ -52,9 +52,6 @@ public final class MarkChange {
     private static final Set<MessageCode> CANNOT_PLAN =
             EnumSet.of(MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
 
-    private static final Set<Statement> DECLINED_BY_SCRIPTS = EnumSet.of(
-            Statement.ALREADY_STOPPED, Statement.NO_STATE_FILE, Statement.ACCEPT_HALT, Statement.NOT_ROLLED_BACK);
-
     private final Environment environment;
     private final MemberConnection connection;
     private final Remedy command;
@@ -199,7 +196,8 @@ public final class MarkChange {
                             enrolled.chainId(),
                             enrolled.publicKey(),
                             nodes.texts(),
-                            nodes.authorities().pem()));
+                            nodes.authorities().pem(),
+                            false));
             say.accept(
                     answer.confirmed()
                             ? "The chain has confirmed the mark."
@@ -365,7 +363,7 @@ public final class MarkChange {
         /** Declines an offer or an override, so that the plan's refusal says what to do. Any other question ends the command. */
         private String withoutTerminal(PlanReport.Question question) {
             Statement statement = Statement.valueOf(question.statement());
-            if (DECLINED_BY_SCRIPTS.contains(statement)) {
+            if (statement.isDeclinedByScripts()) {
                 return "";
             }
             boolean ofHalt = isAboutHalt(statement);

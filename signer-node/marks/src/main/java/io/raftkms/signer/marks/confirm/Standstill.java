@@ -1,0 +1,41 @@
+package io.raftkms.signer.marks.confirm;
+
+import io.raftkms.consensus.rule.KeyState;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How long a chain took for the first blocks after a key's last vote. A rollback leaves a long gap there, because the
+ * discarded blocks took their time too. The gate finds a rollback before a takeover, but cannot if the node is already
+ * stopped. So a mark without a state file is confirmed only when the chain has passed every height that fits into the gap.
+ *
+ * @param lastVote the height of the key's last vote in a block
+ * @param length from that block to the block {@value #BLOCKS} heights later
+ * @param usual the mean interval of the blocks before the vote
+ */
+@NullMarked
+public record Standstill(long lastVote, Duration length, Duration usual) {
+    /** A header has the time of the votes for the block before it, and the key may have missed the last old block. */
+    public static final int BLOCKS = 3;
+
+    /** For rounds that the stopped validator should have proposed. A rollback stops a chain for longer. */
+    public static final Duration SLOW_ROUNDS = Duration.ofSeconds(10);
+
+    /** A mark further above the chain is the operator's own answer to a rollback. */
+    private static final long NEAR = 10;
+
+    /** Whether the mark was taken from the chain's height, and so may be below the key's discarded votes. */
+    public static boolean mayMatter(KeyState key, long newest) {
+        return key.lacksStateFile() && key.mark().height() - newest <= NEAR;
+    }
+
+    /** Whether the key missed blocks before it got its mark. A takeover during a halt, as for an upgrade, misses none. */
+    public static boolean missedBlocks(KeyState key, long lastVote) {
+        return key.mark().height() - lastVote > 1;
+    }
+
+    /** The greatest height that the chain can have discarded; at most {@link #lastVote} if there was no gap. */
+    public long discardedUpTo() {
+        return lastVote + length.minus(SLOW_ROUNDS).toMillis() / Math.max(1, usual.toMillis());
+    }
+}
