@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** Something that only an operator can know or accept. It comes from an option, or from the answer to a question. */
+@NullMarked
 public enum Statement {
     /** The previous signer of the key is permanently stopped. */
     OLD_SIGNER_STOPPED,

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What the gate knows. A supplier is asked only if a check needs its value.
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  * @param horcrux present if the key's old signer is Horcrux
  * @param observed on the leader: what the asked member has read before it cleared the same intent
  */
+@NullMarked
 public record Facts(
         LedgerState ledger,
         Supplier<FirstMarks> home,

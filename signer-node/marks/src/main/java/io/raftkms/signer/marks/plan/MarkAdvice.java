@@ -15,8 +15,10 @@ import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.signing.reason.HeightLookup;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /** Words the findings about a mark: that it is below a signature, or on which {@link Ground} the key signs above it. */
+@NullMarked
 final class MarkAdvice {
     static final Advice NEWEST_BLOCK =
             Advice.of("Give the chain's newest block with --height, and not the height at which it waits.");

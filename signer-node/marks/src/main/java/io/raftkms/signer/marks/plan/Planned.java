@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.Observation;
 import io.raftkms.signer.admin.api.SignerFile;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A plan, and what an operator is told about it.
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param unchecked why the chain's commits could not be searched
  * @param observation for the leader; present if the plan is cleared
  */
+@NullMarked
 public record Planned(
         Plan plan,
         Optional<Open> open,

@@ -7,12 +7,14 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.rule.KnownVersions;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What a copy of the ledger does with a command, so that no rule repeats a decision of the ledger.
  *
  * @param next the ledger afterward
  */
+@NullMarked
 public record Rehearsal(Command command, Answer answer, LedgerState next) {
     /** No answer depends on the index. */
     private static final long INDEX = 1;
