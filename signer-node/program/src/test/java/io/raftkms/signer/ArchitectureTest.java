@@ -9,14 +9,17 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.ConsensusState;
@@ -24,17 +27,20 @@ import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.marks.rpc.OtherValidators;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +52,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchitectureTest {
     private static final String[] RULES = {"..signer.marks.plan..", "..signer.marks.confirm..", "..signer.marks.exit.."
     };
+
+    /** It only reads what a leader has appended. */
+    private static final String LOG_DECODER = "CommandRecords";
 
     /** The commands that work on the files of stopped members. They call the rules as a library. */
     private static final String[] OFFLINE = {
@@ -197,6 +206,46 @@ class ArchitectureTest {
                 .check(ProductClasses.ALL);
     }
 
+    /** A new name here is a way to a signature that the gate does not judge, so have it reviewed. */
+    @Test
+    void onlyTheGateAndItsNamedExceptionsConstructCommandsThatChangeWhereAKeySigns() {
+        Map<Class<?>, Set<String>> allowed = Map.of(
+                Command.Enrol.class, Set.of("Claims", "RecoveryRule"),
+                Command.Raise.class,
+                        Set.of(
+                                "Claims",
+                                "WaitingChain",
+                                "RecoveryRule",
+                                // The leader's own confirmation closes a height at which a node shows a vote of the
+                                // key.
+                                "ConfirmationRule",
+                                // The leader closes the heights at which it has seen a second signer.
+                                "LedgerCalls",
+                                // A restored home closes the heights that its own record shows as signed.
+                                "SignedHeightsFile"),
+                Command.Unseal.class, Set.of("Claims"),
+                Command.Resume.class, Set.of("Claims", "RecoveryRule"),
+                Command.Rotate.class, Set.of("Gate", "RecoveryRule"),
+                // A lowering has its own dialog and checks, on the leader's terminal.
+                Command.Lower.class, Set.of("LedgerCommands"),
+                // The leader's own confirmation rests on new blocks, and takes nothing from an operator.
+                Command.Confirm.class, Set.of("ConfirmationRule"),
+                // A restored home only takes trust away.
+                Command.Distrust.class, Set.of("SignedHeightsFile"));
+
+        allowed.forEach((command, names) -> assertThat(creatorsOf(command))
+                .as(command.getSimpleName())
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(names.stream(), Stream.of(LOG_DECODER)).toList()));
+    }
+
+    @Test
+    void onlyTheGateConstructsAClearedPlan() {
+        assertThat(Gate.Cleared.class.getDeclaredConstructors())
+                .allMatch(constructor -> Modifier.isPrivate(constructor.getModifiers()));
+        assertThat(creatorsOf(Gate.Cleared.class)).containsExactly("Gate");
+    }
+
     @Test
     void typeThatAnotherPackageUsesHasItsOwnFileUnlessItIsARecordOrASealedCase() throws ClassNotFoundException {
         Set<String> hidden = new TreeSet<>();
@@ -233,6 +282,18 @@ class ArchitectureTest {
                 Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z]\\w*)(?:\\.\\w+)?`").matcher(page);
 
         assertThat(named.results().map(name -> name.group(1))).isNotEmpty().isSubsetOf(types);
+    }
+
+    /** The top-level types that call or refer to a constructor of this type, or to a method of it that returns an instance. */
+    private static Set<String> creatorsOf(Class<?> created) {
+        JavaClass type = ProductClasses.ALL.get(created);
+        return type.getCodeUnits().stream()
+                .filter(unit -> unit.isConstructor() || unit.getRawReturnType().isAssignableFrom(created))
+                .flatMap(unit -> unit.getAccessesToSelf().stream())
+                .map(JavaAccess::getOriginOwner)
+                .filter(origin -> !origin.equals(type))
+                .map(origin -> ProductClasses.outermost(origin).getSimpleName())
+                .collect(Collectors.toSet());
     }
 
     private static boolean isSealedCase(JavaClass type) throws ClassNotFoundException {
