@@ -62,6 +62,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ChainMovesTest {
     private static final String STOPPED = " --yes --old-signer-stopped";
 
+    /** The blocks of the fake node lack the validator's votes. */
+    private static final String NOT_ROLLED_BACK = " --not-rolled-back";
+
     @TempDir
     private Path directory;
 
@@ -81,7 +84,7 @@ class ChainMovesTest {
     @Test
     void takesOverWithoutAFileThenRemovesAndTakesOverAgain() throws Exception {
         start(3);
-        String takeOver = "chain take-over " + CHAIN + " --rpc " + rpc.uri();
+        String takeOver = "chain take-over " + CHAIN + NOT_ROLLED_BACK + " --rpc " + rpc.uri();
         assertRefused(on(follower(), "chain take-over " + CHAIN + STOPPED), "RK-2545", "--height HEIGHT");
         assertRefused(on(follower(), takeOver + " --yes"), "RK-2206", "--old-signer-stopped");
         assertRefused(on(follower(), takeOver + " --old-signer-stopped"), "RK-2206", "--height HEIGHT");
@@ -165,7 +168,7 @@ class ChainMovesTest {
     @Test
     void aStateFileCanFollowATakeOverWithoutOne() throws Exception {
         start(1);
-        works("a", "chain take-over " + CHAIN + STOPPED + " --no-wait --rpc " + rpc.uri());
+        works("a", "chain take-over " + CHAIN + STOPPED + NOT_ROLLED_BACK + " --no-wait --rpc " + rpc.uri());
         long floor = scene.key().mark().height();
         assertRefused(on("a", "chain take-over " + CHAIN), "RK-2546", "only RPC can confirm");
         assertRefused(on("a", "chain take-over " + CHAIN + " --rpc " + rpc.uri()), "RK-2206");

@@ -170,11 +170,15 @@ class HaltedChainCommandsTest {
         String takeOver = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped ";
         runAsIs(0, takeOver + "--height 500");
         String waits = takeOver + "--chain-waits --yes --state " + file;
+        String raise = "state raise --height 500 --chain-waits";
 
-        assertThat(runAsIs(22, waits)).contains("RK-2518", SigningTwice.from(501), "--ignore-rpc");
+        // An override vouches for a height, so the script has to name that height.
+        assertThat(runAsIs(22, waits)).contains("RK-2518", "--height HEIGHT --chain-waits");
+        assertThat(runAsIs(22, waits + " --ignore-rpc")).contains("RK-2518", "--height HEIGHT --chain-waits");
+        assertThat(run(22, raise)).contains("RK-2518", SigningTwice.from(501), "--ignore-rpc");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
 
-        runAsIs(0, waits + " --ignore-rpc");
+        run(0, raise + " --ignore-rpc");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
     }
 
@@ -187,7 +191,9 @@ class HaltedChainCommandsTest {
                 .contains("at or below 501/0/proposal");
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
 
-        assertThat(run(0, "state raise --height 501 --rpc " + node.uri()))
+        assertThat(run(22, "state raise --height 501 --rpc " + node.uri())).contains("RK-2518", "--ignore-rpc");
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(501, 0, Step.PREVOTE));
+        assertThat(run(0, "state raise --height 501 --ignore-rpc --rpc " + node.uri()))
                 .contains(
                         "warning: chain " + TestMembers.CHAIN + " is halted at height 501", "50 % of the voting power");
         assertThat(run(22, "state raise --height 500 --chain-waits")).contains("RK-2501");
@@ -353,7 +359,7 @@ class HaltedChainCommandsTest {
             runAsIs(0, "reload");
             String raise = "state raise --height 500 --chain-waits";
 
-            assertThat(run(0, "state init --height 500")).contains("--chain-waits");
+            assertThat(run(0, "state init --height 500 --not-rolled-back")).contains("--chain-waits");
             run(0, "state init --height 500");
             assertThat(run(22, raise)).contains("RK-2510");
             assertThat(signs(501, Step.PREVOTE, Requests.BLOCK)).isFalse();

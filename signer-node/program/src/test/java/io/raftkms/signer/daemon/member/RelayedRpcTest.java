@@ -77,7 +77,7 @@ class RelayedRpcTest {
         assertThat(scene.run(onA(TAKE_OVER + " --rpc " + rpc.uri())).err())
                 .contains("RK-2545", "read through its relay");
         CompletableFuture<Run> takeOver =
-                CompletableFuture.supplyAsync(() -> scene.run(onA(TAKE_OVER + " --wait 120")));
+                CompletableFuture.supplyAsync(() -> scene.run(onA(TAKE_OVER + " --not-rolled-back --wait 120")));
         soon().until(() -> takeOver.isDone() || !scene.report("a").keys().isEmpty());
         assertThat(takeOver).isNotDone();
         soon().ignoreExceptions().until(() -> scene.key().doubt().isEmpty());
