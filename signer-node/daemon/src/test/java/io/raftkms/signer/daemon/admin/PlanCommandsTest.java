@@ -49,12 +49,14 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower plans, and the leader judges the same intent. The chain is at block 500. */
 @Timeout(60)
+@Tag("slow")
 class PlanCommandsTest {
     private static final String CHAIN = "chain-1";
     private static final RecordedKey KEY = new RecordedKey(1);
