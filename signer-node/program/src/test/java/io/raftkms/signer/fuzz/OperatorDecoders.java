@@ -14,6 +14,7 @@ import io.raftkms.signer.admin.api.RecoverRequest;
 import io.raftkms.signer.admin.api.RecoveryFile;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -34,6 +35,7 @@ final class OperatorDecoders {
             RecoverRequest.class,
             RemoveMemberRequest.class,
             ResumeRequest.class,
+            SubmitRequest.class,
             TransferRequest.class,
             UpgradeRequest.class,
             ExportReport.class,
