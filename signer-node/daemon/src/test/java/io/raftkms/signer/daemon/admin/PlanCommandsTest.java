@@ -44,9 +44,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A follower plans, and the leader judges the same intent. The chain is at block 500. */
 @Timeout(60)
 @Tag("slow")
+@NullMarked
 class PlanCommandsTest {
     private static final String CHAIN = "chain-1";
     private static final RecordedKey KEY = new RecordedKey(1);
@@ -176,7 +179,8 @@ class PlanCommandsTest {
 
         forward(planned);
 
-        assertThat(state().mark()).isEqualTo(planned.cleared().floor().position());
+        assertThat(state().mark())
+                .isEqualTo(Objects.requireNonNull(planned.cleared()).floor().position());
         assertThat(state().lacksStateFile()).isTrue();
         assertThat(node.calls).hasValue(calls);
     }
@@ -216,9 +220,9 @@ class PlanCommandsTest {
 
     private PlanRequest answer(PlanRequest request, Statement expected, String typed) {
         PlanReport plan = asked.plan(request);
-        assertThat(plan.question()).as("%s", plan).isNotNull();
-        assertThat(plan.question().statement()).isEqualTo(expected.name());
-        return request.answering(plan.question(), typed);
+        PlanReport.Question question = Objects.requireNonNull(plan.question(), plan::toString);
+        assertThat(question.statement()).isEqualTo(expected.name());
+        return request.answering(question, typed);
     }
 
     private SubmitRequest cleared(PlanRequest request) {

@@ -57,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +70,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** One member of a cluster in which the others still run 0.4.0. */
 @Timeout(60)
+@NullMarked
 class PreviousReleaseTest {
     private static final String CHAIN = "chain-1";
     private static final RecordedKey KEY = new RecordedKey(1);

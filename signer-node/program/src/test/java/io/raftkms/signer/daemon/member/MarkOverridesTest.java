@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ import picocli.CommandLine;
 /** Scripts on a running member. Its chain makes blocks from height 500 on, and the newest blocks lack the votes of the active validator. */
 @Timeout(120)
 @Tag("slow")
+@NullMarked
 class MarkOverridesTest {
     private static final String CHAIN = " --chain-id " + TestMembers.CHAIN;
     private static final String TAKE_OVER = "chain take-over " + TestMembers.CHAIN + " --no-wait --old-signer-stopped";
