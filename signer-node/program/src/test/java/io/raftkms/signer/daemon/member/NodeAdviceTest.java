@@ -174,8 +174,9 @@ class NodeAdviceTest {
     }
 
     private void assertTakeOverCanBegin(String chainId) {
-        soon().untilAsserted(
-                        () -> scene.works(onA("chain take-over " + chainId + " --yes --old-signer-stopped --dry-run")));
+        // The blocks of the fake node lack the validator's votes.
+        String takeOver = "chain take-over " + chainId + " --yes --old-signer-stopped --not-rolled-back --dry-run";
+        soon().untilAsserted(() -> scene.works(onA(takeOver)));
     }
 
     private String key() {
