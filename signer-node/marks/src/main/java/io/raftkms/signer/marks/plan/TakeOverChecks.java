@@ -24,6 +24,9 @@ final class TakeOverChecks {
     /** The blocks of that time on the fastest chains. */
     private static final long SEARCHED_BLOCKS = 300;
 
+    /** Ten blocks of a slow chain. The usual pace alone sets no limit, because an upgrade among its blocks inflates it. */
+    private static final Duration SLOWEST_BLOCKS = Duration.ofMinutes(5);
+
     private TakeOverChecks() {}
 
     /** The steps of a takeover stop the node, which is often the only RPC. It cannot start before the key is enrolled. */
@@ -149,7 +152,8 @@ final class TakeOverChecks {
         return proposal.chain
                 .paceSince(last)
                 .found()
-                .filter(pace -> blocks <= MarkChecks.NEAR || pace.elapsed().compareTo(JUST_STOPPED) <= 0)
+                .filter(pace ->
+                        pace.elapsed().compareTo(blocks <= MarkChecks.NEAR ? SLOWEST_BLOCKS : JUST_STOPPED) <= 0)
                 .filter(pace -> pace.elapsed()
                                 .compareTo(pace.usual().multipliedBy(2 * blocks).plus(Standstill.SLOW_ROUNDS))
                         <= 0)

@@ -173,6 +173,7 @@ record GateCase(String row) {
             case "voted" -> chain.votesUpTo = word.number();
             case "vote" -> chain.vote = precommit(word.number());
             case "stood-still" -> chain.pause = Duration.ofMinutes(5);
+            case "upgraded" -> chain.earlierPause = Duration.ofHours(1);
             case "fast" -> chain.interval = Duration.ofMillis(400);
             case "refused", "key-unusable", "no-link" -> {}
             default -> throw word.unknown();

@@ -37,6 +37,9 @@ final class ScriptedChain implements ChainProbe {
     /** How long the chain was stopped after the key's last vote. */
     Duration pause = Duration.ZERO;
 
+    /** How long the chain has stood still within the ten blocks that give its usual pace. */
+    Duration earlierPause = Duration.ZERO;
+
     String needsKey;
     boolean halted;
     boolean unreadable;
@@ -158,7 +161,8 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<Pace> paceSince(long block) {
-        return read(new Pace(interval.multipliedBy(newest - block).plus(pause), interval));
+        Duration usual = interval.plus(earlierPause.dividedBy(10));
+        return read(new Pace(interval.multipliedBy(newest - block).plus(pause), usual));
     }
 
     @Override
