@@ -101,6 +101,17 @@ final class BlockStore {
                 height, 0, blockId(height), time, time.plus(blockTime), Optional.empty(), Optional.empty());
     }
 
+    /** Keeps the blocks up to this one, which must be stored. */
+    void discardAbove(long height) {
+        stored.tailMap(height, false).clear();
+        newest = height;
+        lastVoted = stored.values().stream()
+                .filter(block -> block.ourPrecommit().isPresent())
+                .mapToLong(Committed::height)
+                .max()
+                .orElse(0);
+    }
+
     void prune() {
         if (newest > 0) {
             earliest = Math.max(earliest, newest - KEPT + 1);

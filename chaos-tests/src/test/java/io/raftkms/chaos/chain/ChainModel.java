@@ -411,6 +411,11 @@ public final class ChainModel {
         return jailed;
     }
 
+    /** Whether our validator is in the set of the newest block. */
+    public boolean isInNewestSet() {
+        return blocks.at(height()).flatMap(BlockStore.Committed::ourKey).isPresent();
+    }
+
     /** Removes our validator from the set at once, even from that of the open height. */
     public void jail() {
         jailed = true;
@@ -451,6 +456,24 @@ public final class ChainModel {
         recentMisses.clear();
         blocks = new BlockStore(settings.blockTime());
         open(1);
+        nodes.forEach(NodeModel::wipe);
+    }
+
+    /**
+     * Stops the nodes, and discards the blocks and votes above a block on every node of the network. The discarded
+     * signatures stay in the book.
+     *
+     * @throws java.util.NoSuchElementException if the chain does not have that block
+     */
+    public void rollBack(long height) {
+        BlockStore.Committed kept = blocks.at(height).orElseThrow();
+        stopNodes();
+        atStoppedPeer.clear();
+        recentMisses.removeIf(miss -> miss > height);
+        blocks.discardAbove(height);
+        open(height + 1);
+        // The next header takes its time from the precommits for the kept block, however long the chain stands still.
+        lastDecided = kept.decided();
         nodes.forEach(NodeModel::wipe);
     }
 

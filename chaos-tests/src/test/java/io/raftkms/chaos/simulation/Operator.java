@@ -475,7 +475,7 @@ final class Operator {
         return new LinkedNodes(List.of(), world.layout.nodes());
     }
 
-    private Facts facts(ChainProbe probe) {
+    Facts facts(ChainProbe probe) {
         Holders holders =
                 new Holders(Optional.empty(), Optional.empty(), List.of(), world.nodes.refusedHeights(), List.of());
         return new Facts(

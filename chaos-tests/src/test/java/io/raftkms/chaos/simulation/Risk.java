@@ -17,5 +17,21 @@ enum Risk {
     /** The chain waits for a vote that was lost in that way, and the key refuses to sign another. The key stays down. */
     HALT_BY_LOST_VOTE,
     /** A repeated import with {@code --raise} is refused because the mark is above the file. It changes nothing. */
-    REPEATED_LATE_FILE
+    REPEATED_LATE_FILE,
+    /** The key entered without its state file after a rollback, while no RPC could be read. */
+    ROLLBACK_WITHOUT_RPC,
+    /** The same with RPC, but the chain had made less than two blocks since, so no vote was missing yet. */
+    RECENT_ROLLBACK,
+    /** The same, but the validator was jailed, so its missing votes proved nothing. */
+    ROLLBACK_WHILE_JAILED,
+    /** The same, but the cluster was shown an outdated file with a vote that no block has, and took it for the newest. */
+    ROLLBACK_WITH_OUTDATED_FILE,
+    /** The same, but the rollback took at most five minutes, and an earlier standstill made that look like the usual pace. */
+    QUICK_ROLLBACK_AFTER_STANDSTILL,
+    /** The chain was rolled back after the key had entered, and before its mark had passed the old signer's last vote. */
+    ROLLBACK_BEFORE_CONFIRMATION,
+    /** The chain waited at a height where the key's last signature was a proposal, which RPC never shows. */
+    UNSEEN_PROPOSAL,
+    /** A wrong height or file set a mark far above the chain, while neither RPC, a node nor the ledger showed a height. */
+    HIGH_MARK_WITHOUT_RPC
 }

@@ -126,7 +126,7 @@ final class Submissions {
         return end instanceof Plan.Refuse refuse ? Optional.of(refuse.failure()) : Optional.empty();
     }
 
-    private static String describe(Plan end) {
+    static String describe(Plan end) {
         return failure(end)
                 .map(failure -> failure.code() + " " + failure.detail())
                 .orElse(end instanceof Plan.Ask ask ? "cannot state " + ask.statement() : "done");

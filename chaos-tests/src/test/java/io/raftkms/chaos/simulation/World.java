@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -91,6 +92,14 @@ final class World {
     boolean importedBlindly;
     /** Whether the cluster has signed something new at or below a signature, even if that is an accepted risk. */
     boolean signedTwice;
+
+    /** Whether the old signer still serves the first node, although the nodes were switched to the cluster. */
+    boolean oldSignerKeepsNode;
+
+    /** Gets each position at which the key signs twice, or can do so. It throws the violation unless it has an excuse. */
+    BiConsumer<HeightRoundStep, Violation> onDoubleSigning = (_, violation) -> {
+        throw violation;
+    };
 
     /** The highest state file that the present cluster was shown, as its members remember it. */
     private Optional<ShownPosition> shown = Optional.empty();
@@ -251,6 +260,15 @@ final class World {
         install(files.get(0));
     }
 
+    /** The network discards its blocks above this height, and starts again after a while. Each signer keeps its state. */
+    void rollBack(long height, Duration standstill) {
+        List<Integer> running = nodes.started();
+        now = now.plus(standstill);
+        chain.rollBack(height);
+        rpc.set(rpc.mode());
+        running.forEach(node -> nodes.start(node, false));
+    }
+
     /** A command has found or was given this file. */
     void show(byte[] file) {
         Optional<ShownPosition> position = ShownPosition.in(new SignerFile("state.json", file), fixtures.key);
@@ -300,7 +318,7 @@ final class World {
     }
 
     private void serve(int node, Request request) {
-        Answer answer = switch (signer) {
+        Answer answer = switch (node == 0 && oldSignerKeepsNode ? Signer.FILE : signer) {
             case FILE -> askFileSigner(request);
             case STOPPED -> request instanceof Request.Sign ? new Answer.Failed("stopped") : askFileSigner(request);
             case NONE, CLUSTER -> askCluster(node, request);
@@ -355,7 +373,9 @@ final class World {
         } else if (outcome instanceof ConfirmationRule.Confirm confirm) {
             leader.submit(confirm.command());
             note("RPC confirms: " + leader.describe());
-            Violation.require(isAboveAllSignatures(leader.mark()), "RPC confirms no mark below a signature");
+            if (!isAboveAllSignatures(leader.mark())) {
+                onDoubleSigning.accept(highestSigned(), new Violation("RPC confirms no mark below a signature"));
+            }
         }
     }
 
@@ -400,8 +420,11 @@ final class World {
             // Only luck decides whether the node asks for another block there.
             signedTwice = true;
             note("the cluster signs " + sign.message());
-            Violation.require(trustsOldFile(at), "the cluster signs nothing new at or below a signature");
-            risks.add(Risk.IMPORTED_MARK_TOO_LOW);
+            if (trustsOldFile(at)) {
+                risks.add(Risk.IMPORTED_MARK_TOO_LOW);
+            } else {
+                onDoubleSigning.accept(at, new Violation("the cluster signs nothing new at or below a signature"));
+            }
             excused.add(at);
         } else if (lost.contains(sign.message().at())) {
             signedTwice = true;
@@ -429,7 +452,7 @@ final class World {
         }
         if (!excused.contains(at)) {
             note(conflict.toString());
-            throw new Violation("no two signatures conflict");
+            onDoubleSigning.accept(at, new Violation("no two signatures conflict"));
         }
     }
 
