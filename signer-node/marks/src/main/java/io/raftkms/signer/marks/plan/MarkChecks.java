@@ -209,6 +209,10 @@ final class MarkChecks {
         Optional<Instant> signed = proposal.file
                 .filter(file -> file.enrolment().mark().equals(proposal.requested))
                 .flatMap(ChosenFile::voteTime);
+        // The asked member has compared the times, and the leader may be unable to read that member's node.
+        if (proposal.facts.observed().isPresent() && proposal.guards.height().isEmpty()) {
+            return signed.isPresent();
+        }
         return proposal.chain
                 .status()
                 .found()

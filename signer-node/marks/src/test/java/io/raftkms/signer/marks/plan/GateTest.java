@@ -10,6 +10,7 @@ import static io.raftkms.signer.admin.api.Statement.NO_STATE_FILE;
 import static io.raftkms.signer.admin.api.Statement.OLD_SIGNER_STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
@@ -26,6 +27,7 @@ import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -44,6 +46,7 @@ import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.reason.HeightLookup;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -350,6 +353,26 @@ class GateTest {
         apply(new Command.Reserve(KEY, new Reservation(precommit(101), vote.signBytes())));
 
         assertThat(plan(intent)).isEqualTo(new Plan.Done());
+    }
+
+    @Test
+    void leaderThatCannotReadTheLaggingNodeStillTakesAVerifiedVoteAboveIt() {
+        ByteString bytes = new CanonicalVote(
+                        Step.PRECOMMIT.messageType(), 160, 0, Requests.BLOCK, Requests.TIME, KEY.chainId())
+                .signBytes();
+        ByteString signature =
+                new RecordedKey(1).sign(bytes, Duration.ofSeconds(1)).join();
+        byte[] content = new PrivValidatorStateFile(
+                        precommit(160), Optional.of(new PrivValidatorStateFile.Signed(bytes, signature)))
+                .encode();
+        Intent intent = Intent.of(
+                KEY, new Claim.FromFiles(List.of(new SignerFile("state.json", content)), true), OLD_SIGNER_STOPPED);
+        observed = Optional.of(planned(intent).observation().orElseThrow());
+        chain.unreadable = true;
+
+        assertThat(plan(intent)).isInstanceOf(Gate.Cleared.class);
+        assertThat(planned(Intent.of(KEY, file(160), OLD_SIGNER_STOPPED)).open().map(Planned.Open::finding))
+                .contains(new Finding.FarAboveChain(100, true));
     }
 
     @Test
