@@ -113,6 +113,10 @@ public final class PlanCommands implements RouteGroup {
         if (request.dryRun()) {
             throw new CommandException(MessageCode.USAGE, "a dry run cannot be submitted");
         }
+        if (submission.cleared() == null && !(request.nodes().rpc().isEmpty() && request.found() == null)) {
+            // Any member can forward a raise, and must not make the leader call an address or keep a position.
+            throw new CommandException(MessageCode.USAGE, "an intent with nodes or found files needs a plan first");
+        }
         if (other.isEmpty() || !ledger.hasKey(request.chainId(), request.publicKey())) {
             ledger.requireLeader();
         }
