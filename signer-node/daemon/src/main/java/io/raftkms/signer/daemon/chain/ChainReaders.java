@@ -138,7 +138,8 @@ public final class ChainReaders {
                         addresses,
                         ExtraAuthorities.NONE,
                         List.of(),
-                        chain.namedStop().orElse(true));
+                        chain.namedStop().orElse(true),
+                        true);
     }
 
     private RpcSources namedSources(ChainSettings chain) {

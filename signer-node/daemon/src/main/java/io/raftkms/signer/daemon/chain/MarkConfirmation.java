@@ -122,7 +122,7 @@ final class MarkConfirmation {
         OptionalLong lookedNanos = OptionalLong.empty();
         /** Whether commits were compared, and showed no other signer. */
         volatile boolean compared;
-        /** Whether the last commits that were compared may be of another signer that still runs. */
+        /** Whether the last commits that were compared may be of another signer that still runs, or follow a rollback. */
         volatile boolean suspect;
 
         Run(long since) {
@@ -367,12 +367,14 @@ final class MarkConfirmation {
         if (heard.isPresent()) {
             return heard.get();
         }
-        run.suspect =
-                outcome instanceof ConfirmationRule.Wait wait && wait.reason() == ConfirmationWait.RECENT_FOREIGN_VOTE;
+        boolean rolledBack = seen.isEmpty() && mayBeRolledBack(block);
+        run.suspect = rolledBack
+                || (outcome instanceof ConfirmationRule.Wait wait
+                        && wait.reason() == ConfirmationWait.RECENT_FOREIGN_VOTE);
         if (!run.suspect) {
             run.compared = true;
         }
-        if (seen.isEmpty() && mayBeRolledBack(block)) {
+        if (rolledBack) {
             return new Progress(
                     Progress.Kind.ROLLBACK,
                     "the chain stood still right after the key's last vote, as it does for a rollback, so the key may have signed up to height "
@@ -398,6 +400,8 @@ final class MarkConfirmation {
             return false;
         }
         if (run.discardedUpTo.isEmpty()) {
+            // The node's requests must not confirm the mark while the search runs.
+            run.suspect = true;
             run.discardedUpTo = OptionalLong.of(Standstills.find(state(), votes.signatures(), chain, block, nanoTime)
                     .map(Standstill::discardedUpTo)
                     .orElse(0L));

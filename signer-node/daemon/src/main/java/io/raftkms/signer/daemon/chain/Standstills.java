@@ -17,22 +17,32 @@ import org.jspecify.annotations.NullMarked;
 /** Reads the {@link Standstill} after a key's last vote. */
 @NullMarked
 final class Standstills {
-    /** Each block without a confirmation is a missed one. */
-    private static final Duration SEARCH = Duration.ofSeconds(2);
+    /** A search reads up to sixty commits, one after another, and the node may have just started. */
+    private static final Duration SEARCH = Duration.ofSeconds(15);
 
     /** More than any rollback has discarded. */
     private static final long SEARCHED_BLOCKS = 20_000;
 
     private Standstills() {}
 
-    /** Empty if the key has missed no block, or if the node does not show its last vote. Blocks. */
+    /**
+     * Empty if the key has missed no block, if the node no longer has its last vote, or if commits name no signers. Blocks.
+     *
+     * @throws IOException if the search has not finished
+     */
     static Optional<Standstill> find(
             KeyState key, ChainSignatures signatures, ChainRpc chain, NodeStatus newest, LongSupplier nanoTime)
             throws IOException, InterruptedException {
+        if (newest.height() < 2 || !chain.commit(newest.height() - 1).namesItsSigners()) {
+            return Optional.empty();
+        }
         HeightRoundStep from = HeightRoundStep.endOf(Math.max(0, newest.height() - SEARCHED_BLOCKS));
-        Optional<Long> last = signatures
-                .search(chain, from, SEARCH, nanoTime)
-                .highest()
+        ChainSignatures.Search search = signatures.search(chain, from, SEARCH, nanoTime);
+        if (search.trouble().isPresent()) {
+            throw new IOException(
+                    "the key's last vote was not found: " + search.trouble().get());
+        }
+        Optional<Long> last = search.highest()
                 .map(HeightRoundStep::height)
                 // The first block has the time of the genesis file.
                 .filter(height -> height > 1 && Standstill.missedBlocks(key, height));
@@ -44,6 +54,8 @@ final class Standstills {
         Instant after = chain.commit(Math.min(vote + Standstill.BLOCKS, newest.height()))
                 .time();
         return Optional.of(new Standstill(
-                vote, Duration.between(before, after), HaltedChain.interval(chain, newest.earliest(), vote, before)));
+                vote,
+                Duration.between(before, after),
+                HaltedChain.usualInterval(chain, newest.earliest(), vote, before)));
     }
 }

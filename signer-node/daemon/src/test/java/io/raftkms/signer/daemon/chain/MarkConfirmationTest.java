@@ -165,6 +165,33 @@ class MarkConfirmationTest {
     }
 
     @Test
+    void aSearchForTheLastVoteThatFailsIsRepeated() throws InterruptedException {
+        MarkConfirmation confirmation = takenOverAfterAStandstill(488);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            node.answersOnce("/commit?height=496", 500, "");
+        }
+
+        read(confirmation, 500, 505);
+
+        assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
+    }
+
+    @Test
+    void theNodeCannotConfirmATypedMarkAfterAStandstill() throws InterruptedException {
+        standStillAfter(488);
+        member.commit(
+                new Command.Enrol(keyId, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty()), true));
+        member.commit(new Command.Resume(new KeySelection.One(keyId)));
+        MarkConfirmation confirmation = confirmation();
+
+        read(confirmation, 500, 505);
+        nanos.addAndGet(MarkConfirmation.PATIENCE.toNanos());
+
+        assertThat(state().doubt()).isPresent();
+        assertThat(confirmation.admitsNode(state(), 506)).isFalse();
+    }
+
+    @Test
     void aTakeoverDuringAHaltIsConfirmedAtOnce() throws InterruptedException {
         read(takenOverAfterAStandstill(500), 503, 505);
 
@@ -181,9 +208,13 @@ class MarkConfirmationTest {
         assertThat(state().doubt()).isEmpty();
     }
 
-    private MarkConfirmation takenOverAfterAStandstill(long lastVote) {
+    private void standStillAfter(long lastVote) {
         signedElsewhere(height -> height <= lastVote);
         node.times(height -> headerTime(height).minusSeconds(height <= lastVote + 1 ? 60 : 0));
+    }
+
+    private MarkConfirmation takenOverAfterAStandstill(long lastVote) {
+        standStillAfter(lastVote);
         member.commit(
                 Command.Enrol.withoutFile(keyId, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty())));
         return confirmation();

@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.confirm;
 
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,7 +27,10 @@ public record Standstill(long lastVote, Duration length, Duration usual) {
 
     /** Whether the mark was taken from the chain's height, and so may be below the key's discarded votes. */
     public static boolean mayMatter(KeyState key, long newest) {
-        return key.lacksStateFile() && key.mark().height() - newest <= NEAR;
+        boolean typed = key.unused()
+                && key.mark().endsHeight()
+                && key.doubt().filter(doubt -> doubt.trust() == MarkTrust.NONE).isPresent();
+        return (key.lacksStateFile() || typed) && key.mark().height() - newest <= NEAR;
     }
 
     /** Whether the key missed blocks before it got its mark. A takeover during a halt, as for an upgrade, misses none. */

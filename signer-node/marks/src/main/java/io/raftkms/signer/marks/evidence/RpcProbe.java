@@ -156,6 +156,11 @@ public final class RpcProbe implements ChainProbe {
     }
 
     @Override
+    public boolean hasNamedRpc() {
+        return hasRpc() && (!own.found() || hasGivenNodes());
+    }
+
+    @Override
     public boolean usesRelays() {
         return own.usesRelays();
     }
@@ -322,7 +327,8 @@ public final class RpcProbe implements ChainProbe {
             NodeStatus newest = rpc.current();
             Instant time = rpc.commit(block).time();
             return Optional.of(new Pace(
-                    Duration.between(time, newest.time()), HaltedChain.interval(rpc, newest.earliest(), block, time)));
+                    Duration.between(time, newest.time()),
+                    HaltedChain.usualInterval(rpc, newest.earliest(), block, time)));
         });
     }
 

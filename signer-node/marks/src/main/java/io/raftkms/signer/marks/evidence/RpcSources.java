@@ -24,13 +24,24 @@ import java.util.stream.Stream;
  * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
  * @param authorities are trusted for all addresses
  * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
+ * @param found whether nobody has named the addresses, and they only answer this member at the usual port
  */
 public record RpcSources(
         String chainId,
         List<URI> addresses,
         ExtraAuthorities authorities,
         List<RelayPort> relays,
-        boolean stopOnForeignSignature) {
+        boolean stopOnForeignSignature,
+        boolean found) {
+    /** With named addresses. */
+    public RpcSources(
+            String chainId,
+            List<URI> addresses,
+            ExtraAuthorities authorities,
+            List<RelayPort> relays,
+            boolean stopOnForeignSignature) {
+        this(chainId, addresses, authorities, relays, stopOnForeignSignature, false);
+    }
 
     public RpcSources {
 

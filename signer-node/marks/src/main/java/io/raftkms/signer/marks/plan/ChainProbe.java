@@ -15,6 +15,9 @@ public interface ChainProbe {
     /** Whether there is a node to read. Without one, every answer is unreadable. */
     boolean hasRpc();
 
+    /** Whether the settings or the operator name a node. False if this member has only found one at the usual port. */
+    boolean hasNamedRpc();
+
     /** Whether the chain's settings name no RPC address, so that the leader reads the chain through a relay. */
     boolean usesRelays();
 

@@ -204,8 +204,9 @@ final class Proposal {
         return Stream.concat(guards.height().stream(), observed).max(Comparator.naturalOrder());
     }
 
+    /** Whether every leader will have a node to read. Another member may not reach the node that this one has found. */
     boolean hasRpc() {
-        return facts.observed().map(Observation::hasRpc).orElseGet(chain::hasRpc);
+        return facts.observed().map(Observation::hasRpc).orElseGet(chain::hasNamedRpc);
     }
 
     /** Whether the key is sealed far above the chain's height. */

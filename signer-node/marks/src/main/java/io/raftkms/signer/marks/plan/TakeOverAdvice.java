@@ -89,7 +89,8 @@ record TakeOverAdvice(Proposal proposal) {
                 : Remedy.run("state init").chain(id()).with("--height", Placeholder.HEIGHT);
         return Advice.of(
                 withFile("Only the old signer's state file shows how far the key has signed. So "),
-                "\nIf the chain was not rolled back or restarted since the key's last vote, stop the old signer, and use this"
+                "\nA script must add --ignore-rpc if that file is more than ten blocks above the chain."
+                        + "\nIf the chain was not rolled back or restarted since the key's last vote, stop the old signer, and use this"
                         + " override with the chain's newest block: ",
                 byHeight.with("--not-rolled-back").asOptional(),
                 "\nIf it was, and the state file is lost, give the greatest height that the chain ever had instead. Then add"

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -119,11 +121,23 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
      *
      * @param earliest the oldest block that the node has
      */
-    public static Duration interval(ChainRpc chain, long earliest, long block, Instant time)
+    private static Duration interval(ChainRpc chain, long earliest, long block, Instant time)
             throws IOException, InterruptedException {
         long older = Math.max(block - BLOCKS_FOR_INTERVAL, Math.max(1, earliest) + 1);
         return older >= block
                 ? SHORTEST_WATCH
                 : Duration.between(chain.commit(older).time(), time).dividedBy(block - older);
+    }
+
+    /** The shorter mean of two runs of blocks up to one block, so that one earlier halt does not count. */
+    public static Duration usualInterval(ChainRpc chain, long earliest, long block, Instant time)
+            throws IOException, InterruptedException {
+        long half = BLOCKS_FOR_INTERVAL / 2;
+        if (block - BLOCKS_FOR_INTERVAL <= Math.max(1, earliest)) {
+            return interval(chain, earliest, block, time);
+        }
+        Instant middle = chain.commit(block - half).time();
+        Duration older = Duration.between(chain.commit(block - 2 * half).time(), middle);
+        return Collections.min(List.of(older, Duration.between(middle, time))).dividedBy(half);
     }
 }

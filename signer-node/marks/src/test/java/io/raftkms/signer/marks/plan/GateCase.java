@@ -164,6 +164,7 @@ record GateCase(String row) {
                 chain.unreadable = true;
             }
             case "unreadable" -> chain.unreadable = true;
+            case "found-rpc" -> chain.onlyFound = true;
             case "relay" -> chain.usesRelays = true;
             case "given-node" -> chain.hasGivenNodes = true;
             case "halted" -> chain.halted = true;

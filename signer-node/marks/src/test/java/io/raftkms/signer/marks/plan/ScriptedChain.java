@@ -47,6 +47,7 @@ final class ScriptedChain implements ChainProbe {
     boolean hasGivenNodes;
     boolean usesRelays;
     boolean otherChain;
+    boolean onlyFound;
     boolean hasRpc = true;
     LinkedNodes linked = LinkedNodes.of(List.of("link-1"));
     Instant readAt = Instant.EPOCH;
@@ -69,6 +70,11 @@ final class ScriptedChain implements ChainProbe {
     @Override
     public boolean hasRpc() {
         return hasRpc;
+    }
+
+    @Override
+    public boolean hasNamedRpc() {
+        return hasRpc && !onlyFound;
     }
 
     @Override
