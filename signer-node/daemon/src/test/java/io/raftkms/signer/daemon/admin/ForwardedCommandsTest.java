@@ -17,7 +17,9 @@ import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.PauseRequest;
+import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.api.SubmitRequest;
 import io.raftkms.signer.admin.calls.AdminReply;
@@ -200,6 +202,18 @@ class ForwardedCommandsTest {
                 .extracting(request -> code(ask(FakeMember.WITNESS, "/v1/marks/raise", request)))
                 .containsOnly(MessageCode.USAGE.code());
         assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void witnessCannotMakeTheLeaderReadANode() {
+        member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        member.joins(FakeMember.WITNESS);
+        RpcAddresses node = RpcAddresses.parse(List.of("http://127.0.0.1:1"), null);
+        PlanRequest raise =
+                PlanRequest.of("chain-1", null, TestPlans.raise(5).intent().wanted(), node);
+
+        assertThat(code(ask(FakeMember.WITNESS, "/v1/marks/raise", new SubmitRequest(raise, null))))
+                .isEqualTo(MessageCode.USAGE.code());
     }
 
     @Test

@@ -167,11 +167,17 @@ class MarkConfirmationTest {
     @Test
     void aSearchForTheLastVoteThatFailsIsRepeated() throws InterruptedException {
         MarkConfirmation confirmation = takenOverAfterAStandstill(488);
-        for (int attempt = 0; attempt < 3; attempt++) {
-            node.answersOnce("/commit?height=496", 500, "");
-        }
+        node.beforeCommit(height -> {
+            if (height == 497) {
+                node.fail("/commit");
+            }
+        });
+        read(confirmation, 500, 500);
+        assertThat(confirmation.progress().readFailed()).isTrue();
 
-        read(confirmation, 500, 505);
+        node.beforeCommit(height -> {});
+        node.recover();
+        read(confirmation, 501, 505);
 
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
     }
