@@ -92,8 +92,9 @@ class GateCasesTest {
                 inCode.put(
                         kind.getSimpleName(),
                         Stream.of(rule.unless())
-                                .flatMap(waiver ->
-                                        Stream.of(IN_MANUAL.get(waiver).split(" ", -1)))
+                                .flatMap(waiver -> Stream.of(IN_MANUAL
+                                        .getOrDefault(waiver, waiver.name())
+                                        .split(" ", -1)))
                                 .map(word -> "`" + word + "`")
                                 .collect(Collectors.joining(", ")));
             }
