@@ -100,7 +100,8 @@ class LeaveHorcruxTest {
         add("a", "--key " + shard + " --threshold 2");
         assertThat(cosigners("b").isBelowThreshold()).isFalse();
 
-        Path other = Files.createDirectories(directory.resolve("other/state")).getParent();
+        Path other = directory.resolve("other");
+        Files.createDirectories(other.resolve("state"));
         Files.copy(home("a").resolve("config.yaml"), other.resolve("config.yaml"));
         assertRefused(leave("a", other));
         Files.createFile(other.resolve(STATE));
