@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.marks.confirm.Standstill;
@@ -39,8 +40,9 @@ final class Standstills {
         HeightRoundStep from = HeightRoundStep.endOf(Math.max(0, newest.height() - SEARCHED_BLOCKS));
         ChainSignatures.Search search = signatures.search(chain, from, SEARCH, nanoTime);
         if (search.trouble().isPresent()) {
-            throw new IOException(
-                    "the key's last vote was not found: " + search.trouble().get());
+            throw new IOException("the search for the key's last vote has failed: "
+                    + search.trouble().get() + ". If the chain was not rolled back since that vote, `"
+                    + Remedy.named("state confirm") + "` with --not-rolled-back skips the search");
         }
         Optional<Long> last = search.highest()
                 .map(HeightRoundStep::height)

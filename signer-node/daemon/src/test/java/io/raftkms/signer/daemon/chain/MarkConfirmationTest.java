@@ -198,6 +198,20 @@ class MarkConfirmationTest {
     }
 
     @Test
+    void aSealAboveTheChainDoesNotHideAStandstill() throws InterruptedException {
+        standStillAfter(488);
+        member.commit(new Command.Enrol(keyId, new Enrolment.Floor(HeightRoundStep.endOf(520), Optional.empty())));
+        member.commit(new Command.Seal(keyId));
+        member.commit(
+                Command.Unseal.withoutFile(keyId, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty())));
+        MarkConfirmation confirmation = confirmation();
+
+        read(confirmation, 500, 505);
+
+        assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
+    }
+
+    @Test
     void aTakeoverDuringAHaltIsConfirmedAtOnce() throws InterruptedException {
         read(takenOverAfterAStandstill(500), 503, 505);
 

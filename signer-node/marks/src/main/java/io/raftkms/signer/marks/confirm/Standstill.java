@@ -30,7 +30,9 @@ public record Standstill(long lastVote, Duration length, Duration usual) {
         boolean typed = key.unused()
                 && key.mark().endsHeight()
                 && key.doubt().filter(doubt -> doubt.trust() == MarkTrust.NONE).isPresent();
-        return (key.lacksStateFile() || typed) && key.mark().height() - newest <= NEAR;
+        // A key that returns at its seal has that mark without the operator's choice.
+        boolean atSeal = key.seal().filter(seal -> seal.at().equals(key.mark())).isPresent();
+        return (key.lacksStateFile() || typed) && (atSeal || key.mark().height() - newest <= NEAR);
     }
 
     /** Whether the key missed blocks before it got its mark. A takeover during a halt, as for an upgrade, misses none. */

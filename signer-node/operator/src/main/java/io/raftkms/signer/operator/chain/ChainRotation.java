@@ -16,6 +16,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -263,7 +264,20 @@ public final class ChainRotation {
         if (chain.next() == null) {
             return nothingToCancel();
         }
+        requireOneRelease(run.connection().members(List.of()).answering().stream()
+                .map(member -> member.facts().version())
+                .toList());
         return end(CANCELLED, chain.cancelling(chain.next()), () -> {});
+    }
+
+    /** A member of 0.4.0 takes a definition with a canceled key for a forgery. */
+    static void requireOneRelease(List<String> versions) {
+        if (Set.copyOf(versions).size() > 1) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "the members run different releases, and not all of them can keep a canceled key",
+                    "Finish the upgrade, and repeat the command. Until then, the rotation stays pending, which does no harm.");
+        }
     }
 
     private Result forget(Runnable confirmNotSent) {
