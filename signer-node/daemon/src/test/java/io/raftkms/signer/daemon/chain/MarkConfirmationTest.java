@@ -145,11 +145,11 @@ class MarkConfirmationTest {
             throws InterruptedException {
         MarkConfirmation confirmation = takenOverAfterAStandstill(488);
 
-        read(confirmation, 500, 540);
+        read(confirmation, 500, 550);
         assertThat(state().lacksStateFile()).isTrue();
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
 
-        read(confirmation, 541, 541);
+        read(confirmation, 551, 551);
         assertThat(state().doubt()).isEmpty();
     }
 

@@ -40,8 +40,10 @@ public record Standstill(long lastVote, Duration length, Duration usual) {
         return key.mark().height() - lastVote > 1;
     }
 
-    /** The greatest height that the chain can have discarded; at most {@link #lastVote} if there was no gap. */
+    /** The greatest height that the chain can have discarded. The outage itself may have been short, so the whole gap counts. */
     public long discardedUpTo() {
-        return lastVote + length.minus(SLOW_ROUNDS).toMillis() / Math.max(1, usual.toMillis());
+        return length.compareTo(SLOW_ROUNDS) <= 0
+                ? lastVote
+                : lastVote + length.toMillis() / Math.max(1, usual.toMillis());
     }
 }

@@ -354,7 +354,9 @@ public enum ReasonCode {
         Advice byNode = Advice.of("nothing to do: " + what
                 + " will be confirmed when the node requests precommits for two blocks" + " in a row");
         return switch (s.rpc()) {
-            case CONFIRMS -> Advice.of("nothing to do: the chain's RPC will confirm " + what + " in about two blocks");
+            case CONFIRMS ->
+                Advice.of("nothing to do: the chain's RPC will confirm " + what
+                        + " in about two blocks, unless the status warns that it cannot");
             case NONE ->
                 s.request().onlyNil()
                         ? Advice.of(
