@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ImportedSharesTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
-    private static final String TAKE_OVER = "chain take-over horcrux-1 --new-chain --no-wait";
+    private static final String TAKE_OVER = "chain take-over horcrux-1 --new-chain --ignore-horcrux --no-wait";
 
     @TempDir
     private Path directory;

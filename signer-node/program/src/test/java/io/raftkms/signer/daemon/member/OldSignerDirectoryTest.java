@@ -58,7 +58,9 @@ class OldSignerDirectoryTest {
             scene.stop("a");
 
             for (String chain : new String[] {"t-1", "h-1"}) {
-                String takeOver = "chain take-over " + chain + " --old-signer-stopped --no-wait -c " + scene.file("b");
+                // The member on the host of Horcrux is down, so nobody can check that cosigner.
+                String takeOver = "chain take-over " + chain + " --old-signer-stopped --ignore-horcrux --no-wait -c "
+                        + scene.file("b");
                 soon().untilAsserted(() -> assertThat(
                                 scene.run(takeOver + " --height 23").err())
                         .contains(MessageCode.MARK_BELOW_SIGNATURE.code()));
