@@ -2,6 +2,7 @@ package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.history.Operation.Result;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Moves a validator from its own signer into the cluster. After a refusal, the operator starts that signer again. */
@@ -69,10 +70,23 @@ final class WaysIn {
 
     private static Result withFile(Operator operator, Validator validator, Path file, String statement)
             throws Exception {
-        String command = operator.random().nextInt(3) == 0
+        int way = operator.random().nextInt(3);
+        if (way == 1 && !validator.inFile && Files.exists(file)) {
+            leaveHorcrux(operator, validator, file);
+        }
+        String command = way == 0
                 ? "state import --chain-id " + validator.id() + " " + file
                 : "chain take-over " + validator.id() + " --no-wait --state " + file;
         return enrol(operator, validator, command + " --old-signer-stopped --yes" + statement);
+    }
+
+    /** The old signer was a Horcrux with the whole key. The operator has stopped it and moved the key out of its home. */
+    private static void leaveHorcrux(Operator operator, Validator validator, Path state) throws Exception {
+        Path home = validator.newFile("horcrux");
+        Path states = Files.createDirectories(home.resolve("state"));
+        Files.copy(state, states.resolve(validator.id() + "_priv_validator_state.json"));
+        Files.writeString(home.resolve("config.yaml"), "signMode: single\n");
+        operator.change("chain leave-horcrux " + validator.id() + " " + home).required();
     }
 
     /** The manual asks for the chain's height three blocks after the old signer has stopped. */
