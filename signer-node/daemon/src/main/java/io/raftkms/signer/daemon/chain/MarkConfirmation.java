@@ -115,8 +115,11 @@ final class MarkConfirmation {
         OptionalLong judged = OptionalLong.empty();
         /** The highest block that was read. */
         long highest;
-        /** The greatest height that a rollback can have discarded; empty until that was read. */
-        OptionalLong discardedUpTo = OptionalLong.empty();
+        /** The greatest height that a rollback can have discarded. */
+        long discardedUpTo;
+
+        /** The block from which the standstill must be read, because that has not happened or it was not over. */
+        long readStandstillAt;
 
         /** When the witnesses were last asked. */
         OptionalLong lookedNanos = OptionalLong.empty();
@@ -367,7 +370,7 @@ final class MarkConfirmation {
         if (heard.isPresent()) {
             return heard.get();
         }
-        boolean rolledBack = seen.isEmpty() && mayBeRolledBack(block);
+        boolean rolledBack = (seen.isEmpty() || outcome instanceof ConfirmationRule.Confirm) && mayBeRolledBack(block);
         run.suspect = rolledBack
                 || (outcome instanceof ConfirmationRule.Wait wait
                         && wait.reason() == ConfirmationWait.RECENT_FOREIGN_VOTE);
@@ -378,7 +381,7 @@ final class MarkConfirmation {
             return new Progress(
                     Progress.Kind.ROLLBACK,
                     "the chain stood still right after the key's last vote, as it does for a rollback, so the key may have signed up to height "
-                            + run.discardedUpTo.getAsLong());
+                            + run.discardedUpTo);
         }
         if (outcome instanceof ConfirmationRule.Wait wait) {
             return describe(wait, block);
@@ -394,19 +397,21 @@ final class MarkConfirmation {
         return Progress.waiting("the chain is at block " + block.height());
     }
 
-    /** Reads once for each mark, while the confirmation waits for its blocks. */
+    /** Reads while the confirmation waits for its blocks. A chain that is still halted does not show the gap yet. */
     private boolean mayBeRolledBack(NodeStatus block) throws IOException, InterruptedException {
         if (notRolledBack || !Standstill.mayMatter(state(), block.height())) {
             return false;
         }
-        if (run.discardedUpTo.isEmpty()) {
+        if (block.height() >= run.readStandstillAt) {
             // The node's requests must not confirm the mark while the search runs.
             run.suspect = true;
-            run.discardedUpTo = OptionalLong.of(Standstills.find(state(), votes.signatures(), chain, block, nanoTime)
-                    .map(Standstill::discardedUpTo)
-                    .orElse(0L));
+            Optional<Standstill> found = Standstills.find(votes.signatures(), chain, block, nanoTime);
+            run.discardedUpTo = found.map(Standstill::discardedUpTo).orElse(0L);
+            boolean open = found.filter(gap -> block.height() < gap.lastVote() + Standstill.BLOCKS)
+                    .isPresent();
+            run.readStandstillAt = open ? block.height() + 1 : Long.MAX_VALUE;
         }
-        return block.height() < run.discardedUpTo.getAsLong();
+        return block.height() < run.discardedUpTo;
     }
 
     private Progress describe(ConfirmationRule.Wait wait, NodeStatus block) {

@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.marks.confirm.Standstill;
 import io.raftkms.signer.marks.rpc.ChainRpc;
@@ -27,12 +26,12 @@ final class Standstills {
     private Standstills() {}
 
     /**
-     * Empty if the key has missed no block, if the node no longer has its last vote, or if commits name no signers. Blocks.
+     * Empty if the node no longer has the key's last vote, or if commits name no signers. Blocks.
      *
      * @throws IOException if the search has not finished
      */
     static Optional<Standstill> find(
-            KeyState key, ChainSignatures signatures, ChainRpc chain, NodeStatus newest, LongSupplier nanoTime)
+            ChainSignatures signatures, ChainRpc chain, NodeStatus newest, LongSupplier nanoTime)
             throws IOException, InterruptedException {
         if (newest.height() < 2 || !chain.commit(newest.height() - 1).namesItsSigners()) {
             return Optional.empty();
@@ -47,7 +46,7 @@ final class Standstills {
         Optional<Long> last = search.highest()
                 .map(HeightRoundStep::height)
                 // The first block has the time of the genesis file.
-                .filter(height -> height > 1 && Standstill.missedBlocks(key, height));
+                .filter(height -> height > 1);
         if (last.isEmpty()) {
             return Optional.empty();
         }

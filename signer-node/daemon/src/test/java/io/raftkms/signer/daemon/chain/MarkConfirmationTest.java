@@ -212,8 +212,14 @@ class MarkConfirmationTest {
     }
 
     @Test
-    void aTakeoverDuringAHaltIsConfirmedAtOnce() throws InterruptedException {
-        read(takenOverAfterAStandstill(500), 503, 505);
+    void aTakeoverDuringTheHaltIsHeldWhenTheNewBlocksShowTheGap() throws InterruptedException {
+        MarkConfirmation confirmation = takenOverAfterAStandstill(500);
+        read(confirmation, 500, 505);
+        assertThat(state().lacksStateFile()).isTrue();
+        assertThat(confirmation.progress().kind()).isEqualTo(Kind.ROLLBACK);
+
+        confirmation.ruleOutRollback();
+        read(confirmation, 506, 506);
 
         assertThat(state().doubt()).isEmpty();
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * How long a chain took for the first blocks after a key's last vote. A rollback leaves a long gap there, because the
  * discarded blocks took their time too. The gate finds a rollback before a takeover, but cannot if the node is already
  * stopped. So a mark without a state file is confirmed only when the chain has passed every height that fits into the gap.
+ * A halt for an upgrade leaves the same gap, so only the operator can tell the two apart.
  *
  * @param lastVote the height of the key's last vote in a block
  * @param length from that block to the block {@value #BLOCKS} heights later
@@ -33,11 +34,6 @@ public record Standstill(long lastVote, Duration length, Duration usual) {
         // A key that returns at its seal has that mark without the operator's choice.
         boolean atSeal = key.seal().filter(seal -> seal.at().equals(key.mark())).isPresent();
         return (key.lacksStateFile() || typed) && (atSeal || key.mark().height() - newest <= NEAR);
-    }
-
-    /** Whether the key missed blocks before it got its mark. A takeover during a halt, as for an upgrade, misses none. */
-    public static boolean missedBlocks(KeyState key, long lastVote) {
-        return key.mark().height() - lastVote > 1;
     }
 
     /** The greatest height that the chain can have discarded. The outage itself may have been short, so the whole gap counts. */
