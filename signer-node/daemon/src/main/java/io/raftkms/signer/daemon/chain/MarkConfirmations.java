@@ -167,8 +167,8 @@ public final class MarkConfirmations {
         return Advice.of(
                 "Give the state file that the old signer wrote last: ",
                 Remedy.run("chain take-over").with(chainId, "--state", Placeholder.STATE_FILE),
-                "\n  A script must add --ignore-rpc if that file is more than ten blocks above the chain."
-                        + "\n  If the chain was not rolled back or restarted since the key's last vote, use this override instead: ",
+                ". A script must add --ignore-rpc if that file is more than ten blocks above the chain."
+                        + " If the chain was not rolled back or restarted since the key's last vote, use this override instead: ",
                 Remedy.run("state confirm")
                         .chain(chainId)
                         .with("--not-rolled-back")
