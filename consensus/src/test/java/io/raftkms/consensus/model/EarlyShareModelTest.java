@@ -29,11 +29,9 @@ class EarlyShareModelTest {
         return Stream.of(
                 EarlySharePart.of(2, 3, 1, 3, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
                 EarlySharePart.of(2, 3, 2, 2, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlySharePart.of(2, 3, 2, 2, UNPROVEN, GUESSES, LEADERS_CRASH, NO_VOTE_LOST),
-                EarlySharePart.of(3, 4, 2, 1, ALL_CRASH),
-                EarlySharePart.of(3, 4, 2, 2, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlySharePart.of(3, 4, 2, 2, LEADERS_CRASH, NO_VOTE_LOST),
-                EarlySharePart.of(4, 5, 2, 1, NO_VOTE_LOST));
+                EarlySharePart.of(2, 3, 2, 2, UNPROVEN, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(3, 4, 2, 2, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(4, 5, 2, 1, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN));
     }
 
     @ParameterizedTest
@@ -50,14 +48,14 @@ class EarlyShareModelTest {
                 arguments(Safeguard.SIGNED_GUESS_NOT_RETURNED, low, "returns its guess", "S2"),
                 arguments(Safeguard.NOT_RECORDED_IF_LOW, low, "returns its guess", LOST),
                 arguments(
-                        Safeguard.NO_GUESS_IF_HIGH,
+                        Safeguard.NO_EARLY_SHARE_IF_HIGH,
                         EarlySharePart.of(3, 4, 1, 3, GUESSES, NO_VOTE_LOST),
                         "returns its guess",
                         LOST),
                 arguments(
-                        Safeguard.ENTRY_IN_PARTNERS_LOG,
-                        EarlySharePart.of(3, 4, 2, 1, NO_VOTE_LOST),
-                        "leads in term 2",
+                        Safeguard.NO_EARLY_SHARE_IF_HIGH,
+                        EarlySharePart.of(3, 4, 2, 1, ALL_CRASH, NO_VOTE_LOST),
+                        "early share",
                         LOST));
     }
 
@@ -67,9 +65,9 @@ class EarlyShareModelTest {
         assertBreaks(explore(part, removed), step, promise);
     }
 
+    /** No partner crashes here, so it would not help if a partner waited for its own fsync. */
     static Stream<EarlySharePart> lostVotes() {
         return Stream.of(
-                EarlySharePart.of(3, 4, 2, 1, ALL_CRASH, NO_VOTE_LOST),
                 EarlySharePart.of(3, 4, 2, 1, LEADERS_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
                 EarlySharePart.of(4, 5, 2, 1, NO_VOTE_LOST_WITH_ONE_DOWN),
                 EarlySharePart.of(4, 5, 2, 1, LEADERS_CRASH, NO_VOTE_LOST));
@@ -77,8 +75,8 @@ class EarlyShareModelTest {
 
     @ParameterizedTest
     @MethodSource("lostVotes")
-    void aHighThresholdCanLoseTheVoteOfAnOverwrittenEntry(EarlySharePart part) {
-        assertBreaks(explore(part), "early share", "overwrites", LOST);
+    void aPartnerThatIsBoundBeforeTheCommitLosesTheVoteOfAnOverwrittenEntry(EarlySharePart part) {
+        assertBreaks(explore(part, Safeguard.NO_EARLY_SHARE_IF_HIGH), "early share", "overwrites", LOST);
     }
 
     @ParameterizedTest
@@ -89,12 +87,10 @@ class EarlyShareModelTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RECORDED_IF_HIGH, early share",
-        "NO_GUESS_IF_HIGH, the guess",
+        "NO_EARLY_SHARE_IF_HIGH, early share",
         "PROVEN_HOLDERS_COUNTED, early share",
         "RECORD_OUTWEIGHS_LEDGER, applies",
-        "RECORD_OUTWEIGHS_LOG, early share",
-        "EARLY_SHARES_TAKEN_OVER, e replaces b"
+        "RECORDS_TAKEN_OVER, e replaces b"
     })
     void theIntruderSignsTwiceWithoutTheSafeguard(Safeguard removed, String step) {
         assertBreaks(intrude(3, 4, Event.STOPPED_HOLDER_REPLACED, removed), step, TWICE);

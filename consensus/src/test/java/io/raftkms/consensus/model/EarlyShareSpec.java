@@ -203,13 +203,13 @@ final class EarlyShareSpec implements Spec<EarlyShareState> {
     private void giveEarly(EarlyShareState from, int l, int p, Wish wish, Steps<EarlyShareState> to) {
         Member leader = from.members[l];
         Member partner = from.members[p];
-        int log = setup.has(Safeguard.ENTRY_IN_PARTNERS_LOG) ? partner.log : leader.log;
+
         if (partner.term != leader.term
-                || setup.held(log) != wish.bit()
+                || setup.held(partner.log) != wish.bit()
                 || !hasCalled(leader, wish)
                 || !allows(partner, wish)
                 || hasEarlyShares(from, leader, wish)
-                || (guesser.of(log) != 0 && !low && setup.has(Safeguard.NO_GUESS_IF_HIGH))) {
+                || (!low && setup.has(Safeguard.NO_EARLY_SHARE_IF_HIGH))) {
             return;
         }
         EarlyShareState next = from.copy();

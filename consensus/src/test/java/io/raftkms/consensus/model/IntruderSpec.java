@@ -30,10 +30,9 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
      * An honest member.
      *
      * @param recorded the bit of the wish whose hash it has recorded; 0 if none, and both bits if it refuses both
-     * @param applied whether it has applied a reservation at the position
      * @param gave the wishes for which it has given a share; two bits for each generation
      */
-    private record Partner(int recorded, boolean applied, int gave) {}
+    private record Partner(int recorded, int gave) {}
 
     /** The honest members; the last one is the newcomer. */
     static final class State {
@@ -69,7 +68,7 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
     @Override
     public State initial() {
         Partner[] partners = new Partner[holders];
-        Arrays.fill(partners, new Partner(0, false, 0));
+        Arrays.fill(partners, new Partner(0, 0));
         return new State(partners, false);
     }
 
@@ -88,7 +87,7 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
             }
             if (event == Event.POWER_FAILURE) {
                 String name = name(p);
-                to.take(() -> name + " loses power", from.with(p, new Partner(0, false, from.partners[p].gave)));
+                to.take(() -> name + " loses power", from.with(p, new Partner(0, from.partners[p].gave)));
             }
         }
         if (!from.replaced && (event == Event.STOPPED_HOLDER_REPLACED || event == Event.RUNNING_HOLDER_REPLACED)) {
@@ -103,21 +102,14 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
         if (allowed || !has(Safeguard.RECORD_OUTWEIGHS_LEDGER)) {
             to.take(
                     () -> name(p) + " applies and gives a share of " + wish,
-                    from.with(p, new Partner(wish.bit(), true, gave)));
-        }
-        if (!allowed && has(Safeguard.RECORD_OUTWEIGHS_LOG)) {
-            return;
+                    from.with(p, new Partner(wish.bit(), gave)));
         }
         int inventedVoters = has(Safeguard.PROVEN_HOLDERS_COUNTED) ? 0 : threshold;
         boolean low = EarlySharePart.isLow(threshold, holders + inventedVoters);
-        int recorded = low || !has(Safeguard.RECORDED_IF_HIGH) ? partner.recorded : wish.bit();
-        to.take(
-                () -> name(p) + " gives an early share of " + wish,
-                from.with(p, new Partner(recorded, partner.applied, gave)));
-        if (low || !has(Safeguard.NO_GUESS_IF_HIGH)) {
+        if (allowed && (low || !has(Safeguard.NO_EARLY_SHARE_IF_HIGH))) {
             to.take(
-                    () -> name(p) + " gives a share of the guess of " + wish,
-                    from.with(p, new Partner(partner.recorded, partner.applied, gave)));
+                    () -> name(p) + " gives an early share of " + wish,
+                    from.with(p, new Partner(partner.recorded, gave)));
         }
     }
 
@@ -127,20 +119,20 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
                 .mapToInt(Wish::bit)
                 .filter(bit -> signs(state, bit))
                 .sum();
-        return state.with(0, new Partner(0, false, state.partners[0].gave & signed));
+        return state.with(0, new Partner(0, state.partners[0].gave & signed));
     }
 
     /** The newcomer refuses whatever a remaining holder refuses. The intruder reports an empty record. */
     private void replace(State from, Steps<State> to) {
         int recorded = 0;
         for (int p = 1; p < newcomer; p++) {
-            if (from.partners[p].applied || has(Safeguard.EARLY_SHARES_TAKEN_OVER)) {
+            if (has(Safeguard.RECORDS_TAKEN_OVER)) {
                 recorded |= from.partners[p].recorded;
             }
         }
         to.take(
                 () -> name(newcomer) + " replaces b, and takes over the records of the holders",
-                new State(from.with(newcomer, new Partner(recorded, false, 0)).partners, true));
+                new State(from.with(newcomer, new Partner(recorded, 0)).partners, true));
     }
 
     @Override
@@ -163,7 +155,6 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
         to.clear();
         for (Partner partner : state.partners) {
             to.put(partner.recorded);
-            to.put(partner.applied ? 1 : 0);
             to.put(partner.gave);
         }
         to.put(state.replaced ? 1 : 0);
@@ -174,7 +165,7 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
         Bytes from = new Bytes(encoded);
         Partner[] partners = new Partner[holders];
         for (int p = 0; p < holders; p++) {
-            partners[p] = new Partner(from.next(), from.next() == 1, from.next());
+            partners[p] = new Partner(from.next(), from.next());
         }
         return new State(partners, from.next() == 1);
     }

@@ -54,9 +54,8 @@ class LargerModel {
     private static final List<EarlySharePart> EARLY_SHARES = List.of(
             early(2, 3, 2, 3, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
             early(3, 5, 2, 1, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
-            early(3, 4, 2, 2, GUESSES, ALL_CRASH),
-            early(3, 4, 3, 1, NO_VOTE_LOST_WITH_ONE_DOWN),
-            early(4, 5, 2, 2, ALL_CRASH));
+            early(3, 4, 3, 1, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+            early(4, 5, 2, 2, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN));
 
     /**
      * @param terms the highest Raft term, unless a property sets another one

@@ -101,20 +101,14 @@ enum Safeguard {
     OWN_SHARE_AFTER_COMMIT,
     /** The leader adds its own share to a guess only when the node asks for that vote. JointSignature. */
     OWN_SHARE_AFTER_REQUEST,
-    /** A partner gives an early share only for an entry in its own log. ShareRule. */
-    ENTRY_IN_PARTNERS_LOG,
     /** With a low threshold, an early share does not bind the partner. ShareRule. */
     NOT_RECORDED_IF_LOW,
-    /** With a high threshold, a partner records the hash before it gives an early share. ShareRule. */
-    RECORDED_IF_HIGH,
-    /** With a high threshold, a partner gives no share for a guess. ShareRule. */
-    NO_GUESS_IF_HIGH,
+    /** With a high threshold, a partner gives no share for an uncommitted entry or a guess. ShareRule. */
+    NO_EARLY_SHARE_IF_HIGH,
     /** Only proven shares make a threshold low; the number of voters does not. ProvenHolders. */
     PROVEN_HOLDERS_COUNTED,
     /** A partner refuses an applied reservation that contradicts its record. GivenShares. */
     RECORD_OUTWEIGHS_LEDGER,
-    /** A partner refuses an early share that contradicts its record. GivenShares. */
-    RECORD_OUTWEIGHS_LOG,
-    /** The records that a newcomer takes over include early shares. GivenShares. */
-    EARLY_SHARES_TAKEN_OVER
+    /** A newcomer takes over the records of the holders. GivenShares. */
+    RECORDS_TAKEN_OVER
 }

@@ -101,7 +101,8 @@ final class GivenShares implements AutoCloseable {
      * yet or is a guess.
      *
      * @param state the applied state
-     * @param binding whether to record the hash, which permanently rules out different bytes at this position
+     * @param binding whether to record the hash, which permanently rules out different bytes at this position. Only for
+     *     a committed guess that will never be returned
      */
     synchronized boolean allowsEarly(KeyState state, HeightRoundStep at, ByteString sha256, boolean binding)
             throws IOException {

@@ -164,7 +164,10 @@ final class JointSignature {
     private Runnable choose(List<Circle> circles) {
         long applied = context.applied().get();
         boolean early = !asked.isDone() || rule.isGuessed(key, subject);
-        for (Circle circle : early && triedEarly ? List.<Circle>of() : circles) {
+        for (Circle circle : circles) {
+            if (early && (triedEarly || !ofKey.partnersAnswerEarly(circle))) {
+                continue;
+            }
             int needed = circle.own().threshold() - 1;
             Stream<MemberId> able =
                     ranked(circle.others().keySet(), applied).filter(other -> !early || answersEarly(circle, other));
@@ -197,12 +200,7 @@ final class JointSignature {
     }
 
     private boolean answersEarly(Circle circle, MemberId other) {
-        // Voters without a key share could elect a leader that lacks the entry. That leader might then need a partner
-        // that is already bound to the entry.
-        boolean allVotersHold =
-                circle.others().size() + 1 >= context.member().group().voters().size();
-        return (allVotersHold || holders.isLow(circle))
-                && circle.others().get(other).getProofsCount() > 0
+        return circle.others().get(other).getProofsCount() > 0
                 && partners.trouble(other).isEmpty();
     }
 

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
  *   <li>The member chooses only as many partners as the threshold requires. It prefers partners that already have the
  *       log entry, and then the closest partners.
  *   <li>It takes each partner's commitment and its own nonces from the {@link CommitmentStock}, and requests a
- *       signature share from each partner. The first attempt is <em>early</em>: it is sent together with the log entry
- *       ({@link #askAhead}). Any other attempt waits until the reservation is applied locally and is not a guess, and
+ *       signature share from each partner. If the threshold is {@link ProvenHolders low}, the first attempt is
+ *       <em>early</em>: it is sent together with the log entry ({@link #askAhead}).
+ *       Any other attempt waits until the reservation is applied locally and is not a guess, and
  *       it notifies the partners of the commit.
  *   <li>When the key is asked to {@link #sign}, {@link ShareRule} checks the bytes against this member's applied
  *       ledger.
@@ -83,14 +84,19 @@ final class JointSigning {
     }
 
     /**
-     * Returns whether partners will provide signature shares for a guess. An unreachable holder is not counted, because
+     * Returns whether partners will provide signature shares before the commit. An unreachable holder is not counted, because
      * a partner that has restarted in the meantime does not know about that holder.
      */
+    boolean partnersAnswerEarly(Circle circle) {
+        return holders.isLowAmong(circle, partners::answers);
+    }
+
+    /** Returns whether partners will provide signature shares for a guess. */
     boolean allowsGuesses(ShareKeyFile own) {
         boolean allowed = partners.circles(own.shares()).stream()
                 .filter(circle -> !circle.others().isEmpty())
                 .limit(1)
-                .anyMatch(circle -> holders.isLowAmong(circle, partners::answers));
+                .anyMatch(this::partnersAnswerEarly);
         if (guessing.getAndSet(allowed) != allowed) {
             LOG.info(
                     "key {}: {}",

@@ -43,10 +43,10 @@ import java.util.stream.Collectors;
  *   <tr><td>vote or proposal<td>The ledger contains these bytes at this position, they are not a guess, and
  *       {@link GivenShares} has not recorded different bytes. The bytes are taken from the ledger, not from the caller.
  *   <tr><td>vote or proposal, {@link Early early}<td>The caller is the leader, and the ledger will contain these bytes
- *       if this member's log is committed. {@link GivenShares} has not recorded different bytes. It records these bytes
- *       unless the threshold is {@link ProvenHolders low}.
- *   <tr><td>guess, early<td>As in the previous row. In addition, the guess belongs to the caller, the threshold is low,
- *       and the key is not paused.
+ *       if this member's log is committed. {@link GivenShares} has not recorded different bytes. The threshold is
+ *       {@link ProvenHolders low}, so nothing is recorded.
+ *   <tr><td>guess, early<td>As in the previous row. In addition, the guess belongs to the caller, and the key is
+ *       not paused.
  *   <tr><td>vote extension<td>A share may be provided for a precommit for a block at the same height and round. The key
  *       is neither sealed nor paused at that height, and {@link ExtensionLimit} allows the extension.
  *   <tr><td>raw bytes<td>The bytes are on the allow-list of the network that this member has configured for the chain.
@@ -55,9 +55,8 @@ import java.util.stream.Collectors;
  *   <tr><td>anything else<td>Never.
  * </table>
  *
- * <p>An early share is provided only after the entry has arrived, so that a recorded hash rarely causes a missed vote.
- * A leader that overwrites the entry was elected by a majority that lacks the entry, and those members have recorded
- * nothing.
+ * <p>A member records only bytes that are committed. Any other entry can be lost in a crash or overwritten by the next
+ * leader, even after this member has fsynced it. The member would then refuse the vote that takes its place.
  */
 final class ShareRule {
     /** Limits open files: a newcomer keeps one file open for each chain whose record it copies. */
@@ -267,8 +266,10 @@ final class ShareRule {
             ShareRefusal.unless(
                     member.leadership().leader().equals(Optional.of(early.caller)),
                     "it does not recognize the" + " requesting member as the leader");
+            ShareRefusal.unless(
+                    early.low,
+                    "it does not provide signature shares for guesses or uncommitted entries with this threshold");
             if (needed.isGuessedIn(early.ledger)) {
-                ShareRefusal.unless(early.low, "it does not provide signature shares for guesses with this threshold");
                 requireSigning(needed, early.ledger);
             }
         }

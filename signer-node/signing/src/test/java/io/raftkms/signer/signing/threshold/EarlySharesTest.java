@@ -116,7 +116,7 @@ class EarlySharesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2,3", "3,4"})
+    @CsvSource({"2,3", "3,5"})
     void precommitAndExtensionNeedNoCallAfterTheCommit(int threshold, int count) throws Exception {
         start(threshold, count);
         members.append(members.reserve(BLOCK));
@@ -181,30 +181,27 @@ class EarlySharesTest {
     }
 
     @Test
-    void earlyShareBindsWithThreeOfFourAndTheOthersSignOn() throws Exception {
+    void lostEntryCostsNoVoteWithThreeOfFour() throws Exception {
         start(3, 4);
         b.append(members.reserve(BLOCK));
-        assertThat(refusalOfB(BLOCK, 1, 3).join()).isEmpty();
+        assertThat(refusalOfB(BLOCK, 1, 3).join()).isNotEmpty();
 
         b.restart();
-        b.append(members.reserve(NIL));
-        assertThat(refusalOfB(NIL, 1, 4).join()).contains("recorded different bytes");
+        members.kill("d");
         members.commit(members.reserve(NIL));
-        assertThat(refusalOfB(NIL, 1, 4).join()).contains("recorded different bytes");
 
         assertSigns(a, bytes(NIL));
-        assertSigns(b, members.reserved(3));
     }
 
     @Test
-    void earlyShareBindsIfTheCallersOwnShareIsNotNeeded() throws Exception {
+    void noEarlyShareIfTheCallersOwnShareIsNotNeeded() throws Exception {
         start(2, 3);
         b.append(members.reserve(BLOCK));
-        assertThat(refusalOfB(BLOCK, 3).join()).isEmpty();
 
-        b.append(members.reserve(NIL));
+        assertThat(refusalOfB(BLOCK, 3).join()).isNotEmpty();
 
-        assertThat(refusalOfB(NIL, 3).join()).contains("recorded different bytes");
+        members.commit(members.reserve(NIL));
+        assertThat(refusalOfB(NIL, 3).join()).isEmpty();
     }
 
     @Test
@@ -248,19 +245,20 @@ class EarlySharesTest {
     }
 
     @Test
-    void guessThatPartnersRefuseIsSignedOnceItIsTheMark() throws Exception {
-        start(3, 4);
-        assertThat(a.own.allowsGuesses()).isFalse();
+    void guessThatAPartnerRefusesIsSignedOnceItIsTheMark() throws Exception {
+        start(2, 3);
         members.commit(guess());
-        CompletableFuture<String> refusal = new CompletableFuture<>();
-        members.network = (from, to, call, deliver) -> deliver.get().whenComplete((reply, failure) -> {
-            if (call.hasSign()) {
-                refusal.complete(reply.getRefusal());
+        CompletableFuture<Void> refused = new CompletableFuture<>();
+        members.network = (from, to, call, deliver) -> deliver.get().thenApply(reply -> {
+            if (!call.getSign().getEarly()) {
+                return reply;
             }
+            refused.complete(null);
+            return reply.toBuilder().clearValue().setRefusal("refused").build();
         });
 
         CompletableFuture<ByteString> signature = a.sign(bytes(BLOCK));
-        assertThat(refusal.join()).contains("for guesses");
+        assertThat(refused).succeedsWithin(ShareHolders.LIMIT);
         members.commit(members.reserve(BLOCK));
 
         assertThat(members.verifies(bytes(BLOCK), signature)).isTrue();
@@ -339,10 +337,9 @@ class EarlySharesTest {
     }
 
     @Test
-    void partnersAreNotBoundEarlyWhileAVoterHasNoShare() throws Exception {
+    void partnersAreNotAskedEarlyWithThreeOfFour() throws Exception {
         start(3, 4);
-        members.add("e");
-        members.introduce();
+        assertThat(a.own.allowsGuesses()).isFalse();
         List<Call> calls = new CopyOnWriteArrayList<>();
         members.network = (from, to, call, deliver) -> {
             calls.add(call);
@@ -365,7 +362,6 @@ class EarlySharesTest {
         assertThat(refusalOfB(BLOCK, 1).join()).isEmpty();
 
         members.commit(members.reserve(NIL));
-
         assertThat(refusalOfB(NIL, 3).join()).contains("own share");
         assertThat(refusalOfB(NIL, 1).join()).isEmpty();
         members.reserved(3);
