@@ -2,6 +2,7 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.hello.HelloAnswers;
 import io.raftkms.consensus.hello.HelloExchange;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
@@ -13,6 +14,7 @@ import io.raftkms.consensus.hello.PeerEvidence;
 import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.DiskFacts;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.ratis.StoredGroup;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.MemberStore;
 import io.raftkms.consensus.storage.PeersStore;
@@ -93,13 +95,15 @@ final class MemberHello implements DiskFacts {
     }
 
     /** Creates the exchange in which this process greets the other members. Call it once. */
-    HelloExchange exchange(HelloOutcome outcome, ScheduledExecutorService timer, Duration patience) {
+    HelloExchange exchange(
+            StoredGroup stored, HelloOutcome outcome, ScheduledExecutorService timer, Duration patience) {
         exchange = new HelloExchange(
                 self,
                 peers,
                 evidence,
+                stored.group(),
+                stored.oldVoterIds(),
                 layout.configured().ids(),
-                layout.configured().voters(),
                 (to, request) -> call(to, request, GREETING),
                 outcome,
                 timer,
@@ -140,12 +144,12 @@ final class MemberHello implements DiskFacts {
     }
 
     @Override
-    public void acknowledged(MemberId by, LogPosition entry) {
+    public void acknowledged(MemberStart by, LogPosition entry) {
         evidence.acknowledged(by, entry);
     }
 
     @Override
-    public void voted(MemberId by, long term) {
+    public void voted(MemberStart by, long term) {
         evidence.voted(by, term);
     }
 

@@ -33,6 +33,7 @@ import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.ratis.Roster;
 import io.raftkms.consensus.ratis.SerialFilter;
+import io.raftkms.consensus.ratis.StoredGroup;
 import io.raftkms.consensus.ratis.StoredMarks;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -112,6 +113,7 @@ public final class RatisClusterMember implements ClusterMember {
     final PeerClients clients;
     final MemberHello hello;
     final LeadershipWatch leadershipWatch;
+    private final StoredGroup stored;
     private final PeersStore peers;
     private final HelloExchange exchange;
     private final AtomicBoolean handedOver = new AtomicBoolean();
@@ -230,12 +232,14 @@ public final class RatisClusterMember implements ClusterMember {
                         failStop)
                 .run());
         marks = new StoredMarks(store);
+        stored = StoredGroup.of(store.newestMembership(), settings.self(), settings.members());
         peers = opened.add(store.openPeers(failStop));
 
         new PortBinding("Raft", settings.bindHost(), self.raftPort()).requireFree(isAlone());
         PortBinding peerPort = new PortBinding("peer", settings.bindHost(), self.peerPort()).requireFree(isAlone());
-        roster = new Roster(layout.configured(), this::loggedGroup, tls.trust()::isRemoved);
+        roster = new Roster(layout.configured(), this::group, tls.trust()::isRemoved);
         clients = opened.add(new PeerClients(settings, tls, calls, timer, silence));
+        stored.everyone().forEach(clients::ensureChannel);
         // Start the clock only now. Checking a long log on a slow disk takes time, and no leader can reach this member
         // during those checks.
         contact = new LeaderContact(System::nanoTime);
@@ -254,7 +258,7 @@ public final class RatisClusterMember implements ClusterMember {
         leadershipWatch = opened.add(new LeadershipWatch("leadership-" + name, this::leadership));
         snapshotWriting = DaemonThreads.pool("snapshot-" + name, 1);
         opened.add(snapshotWriting::shutdown);
-        exchange = opened.add(hello.exchange(afterHello(), timer, options.helloPatience()));
+        exchange = opened.add(hello.exchange(stored, afterHello(), timer, options.helloPatience()));
     }
 
     private boolean isAlone() {
@@ -334,8 +338,20 @@ public final class RatisClusterMember implements ClusterMember {
         if (tls.trust().isRemoved(member)) {
             return new MembershipRole.Found(MembershipRole.REMOVED, true);
         }
-        return raft().map(running -> running.view.found(member))
-                .orElseGet(() -> new MembershipRole.Found(MembershipRole.UNKNOWN, false));
+        MembershipRole.Found unknown = new MembershipRole.Found(MembershipRole.UNKNOWN, false);
+        long read = loggedGroup().index();
+        MembershipRole.Found found =
+                raft().map(running -> running.view.found(member)).orElse(unknown);
+        boolean mayBeOutdated = found.place() == MembershipRole.ABSENT && !isNewest(read);
+        return mayBeOutdated ? unknown : found;
+    }
+
+    /**
+     * Whether the membership with this index is still the newest one. When a leader sends entries again, Ratis briefly
+     * falls back to an older membership, which may lack a member.
+     */
+    boolean isNewest(long index) {
+        return groups.newestInEffect() && loggedGroup().index() == index;
     }
 
     /**
@@ -581,10 +597,10 @@ public final class RatisClusterMember implements ClusterMember {
         return tls.probe();
     }
 
-    /** {@inheritDoc} Returns the configured members while Raft is not running. */
+    /** {@inheritDoc} See {@link StoredGroup} for the time before Raft runs. */
     @Override
     public GroupConfiguration group() {
-        return raft().map(running -> running.view.group()).orElseGet(layout::configured);
+        return raft().map(running -> running.view.group()).orElseGet(stored::group);
     }
 
     @Override
@@ -612,7 +628,7 @@ public final class RatisClusterMember implements ClusterMember {
                 .toString());
     }
 
-    /** {@inheritDoc} Lists only the configured members while Raft is not running. */
+    /** {@inheritDoc} Lists only the members while Raft is not running. */
     @Override
     public GroupStatus status() {
         Leadership leadership = leadership();
@@ -621,7 +637,7 @@ public final class RatisClusterMember implements ClusterMember {
                         leadership,
                         -1,
                         -1,
-                        settings.members().stream()
+                        stored.group().members().stream()
                                 .map(member -> new GroupStatus.Member(
                                         member.id(),
                                         member.host() + ":" + member.raftPort(),

@@ -46,7 +46,7 @@ final class RemovalWatch implements Runnable {
         GroupConfiguration now = member.loggedGroup();
         if (now.index() < 0 || !wasMember) {
             logWaiting();
-        } else if (!now.ids().contains(self) && now.settled() && isNewest(now)) {
+        } else if (!now.ids().contains(self) && now.settled() && member.isNewest(now.index())) {
             halt("This member's own log records the removal at entry " + now.index());
         } else if (leaderless()) {
             askOthers(now);
@@ -72,11 +72,6 @@ final class RemovalWatch implements Runnable {
             wasAdded = true;
         }
         return !joins || wasAdded;
-    }
-
-    /** When a leader sends entries again, Ratis briefly falls back to an older membership, which may lack this member. */
-    private boolean isNewest(GroupConfiguration group) {
-        return member.groups.newestInEffect() && member.loggedGroup().index() == group.index();
     }
 
     private boolean leaderless() {

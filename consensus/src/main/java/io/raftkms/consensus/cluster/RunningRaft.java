@@ -7,6 +7,7 @@ import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Ticks;
 import io.raftkms.consensus.message.MessageCode;
@@ -138,7 +139,7 @@ final class RunningRaft {
                 removal::closed);
         durable = stateMachine.durableLog();
         RaftGate gate = member.opened.add(new RaftGate(
-                settings.self(),
+                new MemberStart(settings.self(), member.store.run().startId()),
                 member::mayRequestVotes,
                 member.roster,
                 member.tls,
@@ -174,7 +175,7 @@ final class RunningRaft {
                                 + "` to replace the"
                                 + " member that moved",
                         moved));
-        acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
+        acknowledgements = new Acknowledgements(division, this::acknowledged, member.hello);
         member.hello.acknowledgements(acknowledgements::record);
         Duration silent = budget.takeOver();
         connections = new RaftConnections(server, division);
@@ -212,17 +213,15 @@ final class RunningRaft {
         }
     }
 
-    /** Like {@link DivisionView#matchIndexes}, but cheap enough to call for every signature. */
-    private Map<MemberId, Long> matchIndexes() {
-        Map<MemberId, Long> matched = new HashMap<>();
+    /** Cheap enough to call for every signature. */
+    private Map<MemberStart, Long> acknowledged() {
+        Map<MemberStart, Long> indexes = new HashMap<>();
         for (FollowerAppender appender : appenders.values()) {
             if (appender.isRunning()) {
-                matched.put(
-                        GroupLayout.memberId(appender.getFollowerId()),
-                        appender.getFollower().getMatchIndex());
+                appender.acknowledged().ifPresent(one -> indexes.put(one.by(), one.index()));
             }
         }
-        return matched;
+        return indexes;
     }
 
     private RaftServer server(GrpcServices.Customizer gate) throws MemberFaultException {
@@ -238,7 +237,7 @@ final class RunningRaft {
                 new ElectionParts(
                         votes,
                         member::mayRequestVotes,
-                        (voter, term) -> member.hello.voted(GroupLayout.memberId(voter), term),
+                        member.hello::voted,
                         away,
                         patience,
                         member.silence,

@@ -68,23 +68,23 @@ public final class HelloAnswers {
     }
 
     private CompletableFuture<byte[]> greeted(MemberId caller, HelloFacts facts) {
-        long arrived = evidence.now();
+
         evidence.reachedBy(caller);
         evidence.greeted(facts);
-        HelloVerdict verdict = settle(facts, arrived, false);
+        HelloVerdict verdict = settle(facts, false);
         if (!(verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns)) {
             return reply(verdict);
         }
         return calls.hello(caller, HelloMessages.encode(new HelloCall.WhichStart()))
                 .handle((answer, failure) -> failure == null && isOtherStart(answer, facts))
-                .thenCompose(lives -> reply(lives ? runsTwice(facts) : settle(facts, arrived, true)));
+                .thenCompose(lives -> reply(lives ? runsTwice(facts) : settle(facts, true)));
     }
 
     /**
      * Evaluates a greeting and records the result atomically. If two starts of a member greet at the same time, the
      * first is recorded before the second is evaluated.
      */
-    private synchronized HelloVerdict settle(HelloFacts told, long arrived, boolean olderIsGone) {
+    private synchronized HelloVerdict settle(HelloFacts told, boolean olderIsGone) {
         evidence.saveEvidence();
         MembershipRole.Found place = group.of(told.member());
         HelloVerdict verdict = HelloRule.judge(self.get().clusterId(), peers.current(), place.place(), told);
@@ -92,7 +92,7 @@ public final class HelloAnswers {
             verdict = new HelloVerdict.Accept(unless.joins());
         }
         if (verdict instanceof HelloVerdict.Accept) {
-            evidence.accepted(told, place, arrived);
+            evidence.accepted(told, place);
         }
         return verdict;
     }

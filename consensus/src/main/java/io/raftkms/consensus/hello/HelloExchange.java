@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,12 @@ public final class HelloExchange implements AutoCloseable {
     private final Duration patience;
     private final MemberId own;
     private final Set<MemberId> greeted = ConcurrentHashMap.newKeySet();
-    private volatile GroupConfiguration group = new GroupConfiguration(-1, false, false, List.of());
+    private volatile GroupConfiguration group;
+
+    /** Further members to greet. Their refusals count, but this member never waits for them. */
+    private final Set<MemberId> acquaintances;
+
+    private final Set<MemberId> oldVoters;
 
     /**
      * The members to ask until Raft may start. The next fields hold the voters, which may include this member, and the
@@ -70,8 +76,9 @@ public final class HelloExchange implements AutoCloseable {
     private String lastLogged = "";
 
     /**
-     * @param members all configured members, because the membership in the log is not known yet
-     * @param voters the members that have a Raft vote
+     * @param group the membership that Raft will start with
+     * @param oldVoters the voters before a change that is in progress, whose majority suffices too; otherwise empty
+     * @param configured the configured members, which are greeted even if they are not in the membership
      * @param timer schedules the greetings; the caller shuts it down
      * @param patience how long a temporary refusal may last
      */
@@ -79,8 +86,9 @@ public final class HelloExchange implements AutoCloseable {
             Supplier<HelloFacts> self,
             PeersStore peers,
             PeerEvidence evidence,
-            Set<MemberId> members,
-            Set<MemberId> voters,
+            GroupConfiguration group,
+            Set<MemberId> oldVoters,
+            Set<MemberId> configured,
             HelloCalls calls,
             HelloOutcome outcome,
             ScheduledExecutorService timer,
@@ -95,8 +103,12 @@ public final class HelloExchange implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.patience = patience;
         this.own = peers.current().member();
-        this.others = withoutOwn(members);
-        this.voters = Set.copyOf(voters);
+        this.group = group;
+        this.others = withoutOwn(group.ids());
+        this.voters = group.voters();
+        this.oldVoters = Set.copyOf(oldVoters);
+        this.acquaintances =
+                Stream.concat(oldVoters.stream(), configured.stream()).collect(Collectors.toUnmodifiableSet());
     }
 
     private Set<MemberId> withoutOwn(Set<MemberId> members) {
@@ -110,6 +122,7 @@ public final class HelloExchange implements AutoCloseable {
     public void start() {
         checkProgress();
         others.forEach(this::greetFromNowOn);
+        acquaintances.forEach(this::greetFromNowOn);
         timer.schedule(this::logMissing, TOLD_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -125,7 +138,7 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * Switches from the configured members to the given membership, both for greetings and for counting the majority.
+     * Switches from the stored membership to the given membership, both for greetings and for counting the majority.
      * Has no effect once Raft may start. Earlier answers and refusals are kept.
      *
      * @param missed a newer membership than the one in this member's files, from {@link MissedGroup}
@@ -159,11 +172,11 @@ public final class HelloExchange implements AutoCloseable {
             }
             asked = round;
         }
-        long left = evidence.now();
+
         calls.hello(other, HelloMessages.encode(new HelloCall.Greeting(self.get())))
                 .whenComplete((bytes, failure) -> {
                     try {
-                        handleAnswer(other, asked, left, bytes, failure);
+                        handleAnswer(other, asked, bytes, failure);
                         defects.end(other);
                     } catch (RuntimeException e) {
                         // Keep greeting after any failure. If the disk failed, the process exits anyway.
@@ -176,13 +189,13 @@ public final class HelloExchange implements AutoCloseable {
                 });
     }
 
-    private void handleAnswer(MemberId other, long asked, long left, byte[] bytes, Throwable failure) {
+    private void handleAnswer(MemberId other, long asked, byte[] bytes, Throwable failure) {
         Optional<HelloVerdict.Refuse> end;
         synchronized (this) {
             if (ended || asked != round) {
                 return;
             }
-            end = evaluate(other, left, bytes, failure);
+            end = evaluate(other, bytes, failure);
             ended = end.isPresent();
         }
         if (end.isPresent()) {
@@ -196,7 +209,7 @@ public final class HelloExchange implements AutoCloseable {
      * Processes an answer. Returns a refusal only if this member must exit because of it. A refusal remains in effect
      * until the refusing member gives a different answer.
      */
-    private Optional<HelloVerdict.Refuse> evaluate(MemberId other, long left, byte[] bytes, Throwable failure) {
+    private Optional<HelloVerdict.Refuse> evaluate(MemberId other, byte[] bytes, Throwable failure) {
         if (failure != null) {
             return missing(other, "no answer");
         }
@@ -224,14 +237,12 @@ public final class HelloExchange implements AutoCloseable {
                 instanceof HelloVerdict.Refuse refuse) {
             return missing(other, "it is not allowed to run: " + refuse.evidence());
         }
-        evidence.answered(facts, left);
+        evidence.answered(facts);
         refusals.remove(other);
         doubts.remove(other);
         answers.put(other, reply);
         GroupConfiguration newest = group;
-        if (newest.settled()
-                && newest.ids().contains(other)
-                && MissedGroup.lacks(facts.now().end(), newest)) {
+        if (MissedGroup.isReported(newest, self.get(), facts)) {
             calls.hello(other, HelloMessages.encode(new HelloCall.MissedMembership(newest)));
         }
         return Optional.empty();
@@ -286,10 +297,14 @@ public final class HelloExchange implements AutoCloseable {
      * form the cluster with this member. Any other unformed voter is not part of the cluster.
      */
     private boolean suffices(PeersFile file) {
-        long yes = voters.stream()
+        return refusals.isEmpty() && (majorityAllows(voters, file) || majorityAllows(oldVoters, file));
+    }
+
+    private boolean majorityAllows(Set<MemberId> asked, PeersFile file) {
+        long yes = asked.stream()
                 .filter(id -> id.equals(own) || (answers.containsKey(id) && counts(answers.get(id), file)))
                 .count();
-        return refusals.isEmpty() && 2 * yes > voters.size();
+        return 2 * yes > asked.size();
     }
 
     private static boolean counts(HelloReply reply, PeersFile file) {
@@ -305,7 +320,9 @@ public final class HelloExchange implements AutoCloseable {
             if (ended) {
                 return;
             }
-            if (!others.contains(other) && !group.ids().contains(other)) {
+            if (!others.contains(other)
+                    && !acquaintances.contains(other)
+                    && !group.ids().contains(other)) {
                 greeted.remove(other);
                 return;
             }
@@ -328,14 +345,14 @@ public final class HelloExchange implements AutoCloseable {
         }
         Map<String, String> waiting = new TreeMap<>();
         for (MemberId other : others) {
-            if (refusals.containsKey(other)) {
-                waiting.put(other.name(), refusals.get(other).reason().sentence());
-            } else if (!answers.containsKey(other)) {
+            if (!answers.containsKey(other)) {
                 waiting.put(other.name(), doubts.getOrDefault(other, "no answer yet"));
             } else if (!counts(answers.get(other), peers.current())) {
                 waiting.put(other.name(), "has not formed a cluster with this member yet");
             }
         }
+        refusals.forEach(
+                (other, refusal) -> waiting.put(other.name(), refusal.reason().sentence()));
         return Optional.of(waiting.entrySet().stream()
                 .map(one -> one.getKey() + " (" + one.getValue() + ")")
                 .collect(Collectors.joining(", ")));

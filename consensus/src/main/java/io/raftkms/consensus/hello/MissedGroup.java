@@ -2,17 +2,21 @@ package io.raftkms.consensus.hello;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.storage.LogPosition;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Discovers a membership change that this member missed. While this member was unreachable, the members that it knows
  * may have been replaced. It might then have no member left to ask, and would refuse calls from the members that it
- * needs. Every running member therefore reports its membership to any member whose log lacks that entry.
+ * needs. Every member therefore reports its membership to any member whose log lacks that entry. After a restart,
+ * a member cannot tell whether the entry is committed, so it reports the entry if its own log is the newer one.
  *
  * <table>
  *   <caption>How this member handles a reported membership</caption>
@@ -20,7 +24,7 @@ import java.util.function.Supplier;
  *   <tr><td>this member is not formed, or has not accepted the caller's greeting (the caller was removed, belongs to a
  *       different cluster, or lost its data)<td>ignore it
  *   <tr><td>this member or the caller is not a voter in the reported membership<td>ignore it
- *   <tr><td>this member and the callers whose latest report is this membership are not a majority of its voters
+ *   <tr><td>this member and the callers whose latest report has these voters are not a majority of the voters
  *       <td>wait for more reports
  *   <tr><td>otherwise<td>use it until the log has newer information
  * </table>
@@ -52,8 +56,24 @@ public final class MissedGroup {
         this.found = found;
     }
 
+    /**
+     * Whether a member reports its newest membership to another member. A report keeps the receiver from standing for
+     * election, so an entry that may be uncommitted is not reported to a member that could win with a newer log.
+     */
+    static boolean isReported(GroupConfiguration newest, HelloFacts own, HelloFacts to) {
+        return newest.ids().contains(to.member())
+                && lacks(to.now().end(), newest)
+                && (newest.committed() || knownEnd(own).compareTo(knownEnd(to)) > 0);
+    }
+
+    private static LogPosition knownEnd(HelloFacts facts) {
+        return Stream.concat(facts.begun().end().stream(), facts.now().end().stream())
+                .max(Comparator.naturalOrder())
+                .orElse(new LogPosition(0, 0));
+    }
+
     /** Whether a log ends before the entry of this membership. */
-    static boolean lacks(Optional<LogPosition> end, GroupConfiguration group) {
+    private static boolean lacks(Optional<LogPosition> end, GroupConfiguration group) {
         return end.map(LogPosition::index).orElse(-1L) < group.index();
     }
 
@@ -68,12 +88,9 @@ public final class MissedGroup {
     private synchronized boolean isNamedByMajority(MemberId by, GroupConfiguration group) {
         named.put(by, group);
         long others = group.voters().stream()
-                .filter(voter -> named.containsKey(voter) && isSame(named.get(voter), group))
+                .filter(voter ->
+                        named.containsKey(voter) && named.get(voter).voters().equals(group.voters()))
                 .count();
         return 2 * (others + 1) > group.voters().size();
-    }
-
-    private static boolean isSame(GroupConfiguration one, GroupConfiguration other) {
-        return one.index() == other.index() && one.voters().equals(other.voters());
     }
 }

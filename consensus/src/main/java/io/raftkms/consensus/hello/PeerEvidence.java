@@ -1,6 +1,7 @@
 package io.raftkms.consensus.hello;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.PeerRecord;
@@ -18,14 +19,12 @@ import java.util.stream.Collectors;
  * Records what is durable on the disks of other members, to detect later that one of them lost data. A new start of
  * another member is recorded durably before it is accepted. If two copies of that member are started, one is therefore
  * always refused, even if this member crashes. The recorded log positions are fsynced every second.
+ *
+ * <p>An acknowledgement or a Raft vote names the start that has sent it, and is recorded only while that start is the
+ * accepted one. A newer start may take part in Raft long before its greeting is evaluated here. That greeting describes
+ * the disk at the beginning of the start, so it must not be compared with the start's own replies.
  */
 public final class PeerEvidence {
-    /**
-     * An acknowledgement or a Raft vote is recorded only if the sender was heard from within this time, because it must
-     * be attributable to a known start. Members greet every second.
-     */
-    private static final Duration KNOWN_FOR = Duration.ofMillis(1500);
-
     /** A member that answered within this time is considered reachable. */
     private static final Duration ANSWERS = Duration.ofSeconds(3);
 
@@ -34,22 +33,17 @@ public final class PeerEvidence {
 
     private final PeersStore peers;
     private final LongSupplier nanoTime;
-    private final Map<MemberId, KnownStart> heard = new ConcurrentHashMap<>();
+    /** The accepted start id of each member, unless another start has been heard from since. */
+    private final Map<MemberId, String> heard = new ConcurrentHashMap<>();
     /**
      * Buffers evidence, because the applying thread adds to it for every entry, and each update of {@link PeersStore}
      * copies all records.
      */
-    private final Map<MemberId, Evidence> told = new ConcurrentHashMap<>();
+    private final Map<MemberStart, Evidence> told = new ConcurrentHashMap<>();
 
     private final Map<MemberId, ContactTimes> calls = new ConcurrentHashMap<>();
 
     private volatile Runnable acknowledgements = () -> {};
-
-    /**
-     * The last known start of a member, and a time at which that start was definitely running: when its greeting
-     * arrived, or when the greeting that it answered was sent.
-     */
-    private record KnownStart(String startId, long at) {}
 
     /**
      * The time at which a member last answered this process, and the time at which that member's own greeting last
@@ -58,14 +52,11 @@ public final class PeerEvidence {
     private record ContactTimes(long answered, long called) {}
 
     /** The latest Raft vote and acknowledgement from one start of a member. */
-    private record Evidence(String startId, long term, Optional<LogPosition> entry) {
+    private record Evidence(long term, Optional<LogPosition> entry) {
         Evidence mergedWith(Evidence later) {
-            if (!startId.equals(later.startId)) {
-                return later;
-            }
             boolean further =
                     later.entry.isPresent() && (entry.isEmpty() || entry.get().compareTo(later.entry.get()) < 0);
-            return new Evidence(startId, Math.max(term, later.term), further ? later.entry : entry);
+            return new Evidence(Math.max(term, later.term), further ? later.entry : entry);
         }
     }
 
@@ -78,10 +69,8 @@ public final class PeerEvidence {
      * Records a start that was accepted. Does nothing if this member is not formed itself, because such records could
      * only block other members wrongly. The fact that a member was in the membership is recorded permanently, so it is
      * taken only from a committed entry.
-     *
-     * @param arrived the time from {@link #now} at which the greeting arrived
      */
-    void accepted(HelloFacts by, MembershipRole.Found place, long arrived) {
+    void accepted(HelloFacts by, MembershipRole.Found place) {
         PeersFile own = peers.current();
         if (!own.formed()) {
             return;
@@ -96,7 +85,7 @@ public final class PeerEvidence {
         } else {
             peers.update(file -> file.with(by.member(), of(by, place, file.known(by.member()))));
         }
-        heard.put(by.member(), new KnownStart(by.startId(), arrived));
+        heard.put(by.member(), by.startId());
     }
 
     /**
@@ -107,31 +96,20 @@ public final class PeerEvidence {
         return heard.containsKey(member);
     }
 
-    /** The clock for the times that callers pass to this class. */
-    long now() {
+    private long now() {
         return nanoTime.getAsLong();
     }
 
-    /**
-     * Called when a greeting arrives, before it is evaluated. If the greeting is from a new start, later Raft messages
-     * may come from that start, so they are no longer attributed to the previous start.
-     */
+    /** Called when a greeting arrives, before it is evaluated. */
     void greeted(HelloFacts by) {
-        heard.computeIfPresent(by.member(), (member, last) -> last.startId().equals(by.startId()) ? last : null);
+        heard.computeIfPresent(by.member(), (_, accepted) -> accepted.equals(by.startId()) ? accepted : null);
     }
 
-    /**
-     * Called when a member answers a greeting. If the answer comes from the known start, its acknowledgements continue
-     * to be recorded.
-     *
-     * @param asked the time from {@link #now} at which the greeting was sent
-     */
-    void answered(HelloFacts by, long asked) {
+    /** Called when a member answers a greeting. */
+    void answered(HelloFacts by) {
         greeted(by);
         long now = now();
         calls.merge(by.member(), new ContactTimes(now, now), (old, first) -> new ContactTimes(now, old.called()));
-        heard.computeIfPresent(
-                by.member(), (member, last) -> new KnownStart(last.startId(), Math.max(last.at(), asked)));
     }
 
     /** Called when the greeting of a member arrives. */
@@ -152,23 +130,16 @@ public final class PeerEvidence {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    public void acknowledged(MemberId member, LogPosition entry) {
-        told(member, 0, Optional.of(entry));
+    public void acknowledged(MemberStart by, LogPosition entry) {
+        told.merge(by, new Evidence(0, Optional.of(entry)), Evidence::mergedWith);
     }
 
     /**
      * Records that another member granted this member its Raft vote. That member's vote file must never show an older
      * term again.
      */
-    public void voted(MemberId member, long term) {
-        told(member, term, Optional.empty());
-    }
-
-    private void told(MemberId member, long term, Optional<LogPosition> entry) {
-        KnownStart last = heard.get(member);
-        if (last != null && now() - last.at() < KNOWN_FOR.toNanos()) {
-            told.merge(member, new Evidence(last.startId(), term, entry), Evidence::mergedWith);
-        }
+    public void voted(MemberStart by, long term) {
+        told.merge(by, new Evidence(term, Optional.empty()), Evidence::mergedWith);
     }
 
     /** @param take records the acknowledgements that Raft currently knows */
@@ -184,12 +155,12 @@ public final class PeerEvidence {
     /** Adds all recorded acknowledgements and votes to the records in {@link PeersStore}. */
     public synchronized void saveEvidence() {
         take();
-        for (MemberId member : told.keySet()) {
-            Evidence by = told.remove(member);
+        for (MemberStart start : told.keySet()) {
+            Evidence by = told.remove(start);
             if (by != null) {
-                peers.update(file -> file.known(member)
-                        .filter(known -> known.startId().equals(by.startId()))
-                        .map(known -> file.with(member, known.with(by.term(), by.entry())))
+                peers.update(file -> file.known(start.member())
+                        .filter(known -> known.startId().equals(start.startId()))
+                        .map(known -> file.with(start.member(), known.with(by.term(), by.entry())))
                         .orElse(file));
             }
         }

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.storage.LogPosition;
 import java.util.Map;
 import java.util.Optional;
@@ -13,17 +13,17 @@ import org.apache.ratis.util.LifeCycle;
 /**
  * Records how much of this leader's log each follower has acknowledged. It does so whenever an entry is applied, before
  * the signature for that entry is released, because Ratis forgets the acknowledgements when the member stops leading.
- * The member that released a signature therefore knows, for as long as it runs, which followers hold the entry. Only
- * followers that sent a greeting within the last 1.5 s are recorded (decision 0036).
+ * The member that released a signature therefore knows, for as long as it runs, which followers hold the entry. An acknowledgement
+ * counts only for the start that has sent it (decision 0036).
  */
 public final class Acknowledgements {
     private final RaftServer.Division division;
-    private final Supplier<Map<MemberId, Long>> matchIndexes;
+    private final Supplier<Map<MemberStart, Long>> matchIndexes;
     private final DiskFacts diskFacts;
 
-    /** @param matchIndexes on the leader, the highest index that each follower has acknowledged */
+    /** @param matchIndexes on the leader, the highest index that the latest start of each follower has acknowledged */
     public Acknowledgements(
-            RaftServer.Division division, Supplier<Map<MemberId, Long>> matchIndexes, DiskFacts diskFacts) {
+            RaftServer.Division division, Supplier<Map<MemberStart, Long>> matchIndexes, DiskFacts diskFacts) {
         this.division = division;
         this.matchIndexes = matchIndexes;
         this.diskFacts = diskFacts;
@@ -53,7 +53,7 @@ public final class Acknowledgements {
         }
         RaftLog log = division.getRaftLog();
         long committed = log.getLastCommittedIndex();
-        for (Map.Entry<MemberId, Long> matched : matchIndexes.get().entrySet()) {
+        for (Map.Entry<MemberStart, Long> matched : matchIndexes.get().entrySet()) {
             Optional<LogPosition> entry = position(log, Math.min(matched.getValue(), committed));
             if (entry.isPresent() && leadsIn(term)) {
                 diskFacts.acknowledged(matched.getKey(), entry.get());

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.storage.LogPosition;
 
@@ -13,10 +13,10 @@ public interface DiskFacts {
     void forced(DurableState now);
 
     /** Records on the leader that a member acknowledged this entry. Returns immediately. */
-    void acknowledged(MemberId by, LogPosition entry);
+    void acknowledged(MemberStart by, LogPosition entry);
 
     /** Records that another member granted this member its Raft vote in a term. Returns immediately. */
-    void voted(MemberId by, long term);
+    void voted(MemberStart by, long term);
 
     /** Fsyncs everything that was recorded since the last call. */
     void saveRecords();

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import io.raftkms.consensus.storage.VoteDirectoryFsync;
@@ -189,7 +190,11 @@ public final class DurableVoteRpc implements RpcType {
             RequestVoteReplyProto reply = services.requestVote(request);
             parts.away().markReachable(voter);
             if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-                parts.granted().accept(voter, request.getCandidateTerm());
+                ReplyingStart.of(reply.getServerReply())
+                        .ifPresent(start -> parts.granted()
+                                .accept(
+                                        new MemberStart(GroupLayout.memberId(voter), start),
+                                        request.getCandidateTerm()));
             }
             return reply;
         }
@@ -353,7 +358,7 @@ public final class DurableVoteRpc implements RpcType {
      *
      * @param force makes Raft votes durable before they are sent
      * @param stands whether this member may request votes
-     * @param granted is notified of every vote that this member receives as a candidate, with its term, before the vote
+     * @param granted is notified of every vote that names its start, with its term, before the vote
      *     counts. The vote is durable, because a voter answers only after its fsync. Must return immediately
      * @param away remembers which voters could not be reached
      * @param patience is notified of this member's votes for itself
@@ -364,7 +369,7 @@ public final class DurableVoteRpc implements RpcType {
     public record ElectionParts(
             VoteDirectoryFsync force,
             BooleanSupplier stands,
-            ObjLongConsumer<RaftPeerId> granted,
+            ObjLongConsumer<MemberStart> granted,
             UnreachableVoters away,
             VoteGracePeriod patience,
             Silence silence,

@@ -1,6 +1,8 @@
 package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.FailoverBudget;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.ratis.AppendStreams.SnapshotCall;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
@@ -24,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -59,6 +62,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private static final TimeDuration QUICK = TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);
 
     private final RepeatedFailures failures = new RepeatedFailures();
+    private final MemberId followerId;
     private final PeerChannels channels;
     private final BooleanSupplier muted;
     private final TimeDuration snapshotLimit;
@@ -100,6 +104,12 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         REPLY
     }
 
+    /** The highest index that one start of the follower has confirmed in its own replies. */
+    public record Acknowledged(MemberStart by, long index) {}
+
+    /** Written under this object's monitor. */
+    private volatile Optional<Acknowledged> acknowledged = Optional.empty();
+
     private volatile boolean away;
 
     private volatile long quicklyWritten = RaftLog.INVALID_LOG_INDEX;
@@ -119,6 +129,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             PeerChannels channels,
             BooleanSupplier muted) {
         super(server, state, follower);
+        this.followerId = GroupLayout.memberId(follower.getId());
         this.muted = muted;
         this.channels = channels;
         RaftProperties properties = server.getRaftServer().getProperties();
@@ -260,6 +271,25 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /** Whether the follower has acknowledged the log up to this index. */
     public boolean followerHas(long index) {
         return getFollower().getMatchIndex() >= index;
+    }
+
+    /** Unlike the match index, this says which start of the follower has the entries. Takes no lock. */
+    public Optional<Acknowledged> acknowledged() {
+        return acknowledged;
+    }
+
+    /** Call this before the match index is raised, because that can release a signature. */
+    private synchronized void noteAcknowledged(RaftRpcReplyProto reply, long index) {
+        Optional<String> start = index < 0 ? Optional.empty() : ReplyingStart.of(reply);
+        if (start.isEmpty()) {
+            return;
+        }
+        MemberStart by = new MemberStart(followerId, start.get());
+        long before = acknowledged
+                .filter(known -> known.by().equals(by))
+                .map(Acknowledged::index)
+                .orElse(index);
+        acknowledged = Optional.of(new Acknowledged(by, Math.max(before, index)));
     }
 
     /**
@@ -453,7 +483,11 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             InstallSnapshotReplyProto reply = call.send(part, snapshotLimit);
             getFollower().updateLastRpcResponseTime();
             switch (reply.getResult()) {
-                case SUCCESS -> {}
+                case SUCCESS -> {
+                    if (part.getSnapshotChunk().getDone()) {
+                        noteAcknowledged(reply.getServerReply(), snapshot.getIndex());
+                    }
+                }
                 case ALREADY_INSTALLED -> {
                     return true;
                 }
@@ -524,6 +558,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         synchronized (this) {
             stopAwaiting(reply);
             unanswered.drop();
+            noteAcknowledged(reply.getServerReply(), committed);
             more = follower.updateMatchIndex(committed);
             follower.setNextIndex(getNextIndexForInconsistency(asked, reply.getNextIndex()));
         }
@@ -557,6 +592,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         boolean more;
         synchronized (this) {
+            noteAcknowledged(reply.getServerReply(), reply.getMatchIndex());
             more = follower.updateMatchIndex(reply.getMatchIndex());
             if (more) {
                 follower.updateNextIndex(reply.getMatchIndex() + 1);

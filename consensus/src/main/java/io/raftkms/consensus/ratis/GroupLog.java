@@ -239,7 +239,9 @@ public interface GroupLog {
         void admit(GroupConfiguration newest) throws IOException {
             RaftConfiguration now = division.getRaftConf();
             Collection<RaftPeer> voters = now.getCurrentPeers(RaftPeerRole.FOLLOWER);
-            if (!now.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty() || contain(voters, newest.voters())) {
+            boolean admittedBefore =
+                    now.getLogEntryIndex() >= division.getRaftLog().getNextIndex();
+            if (admittedBefore || contain(voters, newest.voters())) {
                 return;
             }
             RaftConfiguration change = ServerImplUtils.newRaftConfiguration(

@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.tls.MemberTls;
@@ -64,6 +65,7 @@ import org.slf4j.LoggerFactory;
  *       it
  *   <tr><td>{@link FsyncedReplies}<td>an acknowledgement in a reply, once its entries are fsynced<td>must see every
  *       later check that ends the call
+ *   <tr><td>{@link ReplyingStart}<td>every reply, with the id of this start<td>needs nothing
  *   <tr><td>{@link CallerInterceptor}<td>calls from members<td>identifies the caller for all later checks
  *   <tr><td>{@link RevokedInterceptor}<td>messages while the caller's certificate is not revoked<td>needs the
  *       caller
@@ -104,7 +106,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             new DefaultEventLoopGroup(1, DaemonThreads.named("raft-closed-endpoint"));
 
     public RaftGate(
-            MemberId self,
+            MemberStart start,
             BooleanSupplier stands,
             Roster roster,
             MemberTls tls,
@@ -115,11 +117,13 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             VoteGracePeriod patience,
             Silence silence,
             Function<MemberId, CompletableFuture<byte[]>> askFacts) {
+        MemberId self = start.member();
         this.tls = tls;
         this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
         this.checks = List.of(
                 new FsyncedReplies(durable::index, this::runLater),
+                new ReplyingStart(start.startId()),
                 new CallerInterceptor(roster, tls::isRevoked),
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),

@@ -37,7 +37,7 @@ public final class Roster {
 
     /**
      * @param configured the members in raftkms.toml
-     * @param group the newest membership in this member's log; it has no members while the log is not open
+     * @param group the newest membership in this member's log
      * @param removed whether a member's removal is known to be committed
      */
     public Roster(GroupConfiguration configured, Supplier<GroupConfiguration> group, Predicate<MemberId> removed) {

@@ -158,6 +158,11 @@ public final class GroupFile {
         }
     }
 
+    /** The membership in the file; empty if there is no file yet. */
+    Optional<LogEntryProto> saved() throws IOException {
+        return read(file);
+    }
+
     public Path path() {
         return file;
     }

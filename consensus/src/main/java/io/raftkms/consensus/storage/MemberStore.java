@@ -4,7 +4,11 @@ import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * The member's own files, checked and open. Closed after Raft.
@@ -44,6 +48,20 @@ public record MemberStore(
     /** The file with the newest membership that Ratis has applied or received with a snapshot. */
     public GroupFile groupFile() {
         return GroupFile.in(current);
+    }
+
+    /** The configuration entry that Ratis will start with; empty if there is none. Call it before Raft starts. */
+    public Optional<LogEntryProto> newestMembership() throws MemberFaultException {
+        // An interrupted purge can leave entries before the snapshot that were never committed.
+        long snapshot = raftData.snapshot().map(LogPosition::index).orElse(-1L);
+        Stream<LogEntryProto> logged =
+                raftData.memberships().values().stream().filter(entry -> entry.getIndex() > snapshot);
+        try {
+            return Stream.concat(logged, groupFile().saved().stream())
+                    .max(Comparator.comparingLong(LogEntryProto::getIndex));
+        } catch (IOException e) {
+            throw DiskFault.reading(groupFile().path(), e);
+        }
     }
 
     /**

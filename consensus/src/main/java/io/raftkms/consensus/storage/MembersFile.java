@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The membership that a member saved for its next start, in {@code members.json}, because it differed from
- * raftkms.toml. The log contains the membership too, but Raft starts only after the other members allow it, so a
- * starting member needs another source for which members to ask.
+ * raftkms.toml. Commands read it while the member is stopped, and the next start takes addresses from it. It can lag
+ * behind the log, so it never decides a majority.
  *
  * @param configured the members in raftkms.toml when this was saved. If raftkms.toml now lists different members, it
  *     has been edited, and the saved membership is ignored

@@ -2,7 +2,9 @@ package io.raftkms.consensus.hello;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +63,10 @@ class ForeignHelloTest {
                 facts("cluster-1", A, own),
                 own,
                 new PeerEvidence(own, System::nanoTime),
-                Set.of(A, B),
+                GroupConfiguration.configured(Stream.of(A, B)
+                        .map(id -> new MemberSettings.Member(id, id.name(), 26670, 26671))
+                        .toList()),
+                Set.of(),
                 Set.of(A, B),
                 (to, request) -> answers.answer(A, request),
                 new Ends(),

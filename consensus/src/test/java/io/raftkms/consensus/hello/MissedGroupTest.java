@@ -100,10 +100,36 @@ class MissedGroupTest {
         assertThat(used).isEmpty();
     }
 
+    /** One has only the entry that begins the change, and each new leader repeats the membership in another entry. */
+    @Test
+    void countsReportsOfTheSameVotersFromDifferentEntries() {
+        accept(D, E);
+
+        missed.received(D, group(20, A, B, C, D, E));
+        missed.received(E, group(21, A, B, C, D, E));
+
+        assertThat(used).containsExactly(group(21, A, B, C, D, E));
+    }
+
+    @Test
+    void reportsAMembershipThatMayBeUncommittedOnlyToAnOlderLog() {
+        GroupConfiguration stored =
+                new GroupConfiguration(20, false, false, group(20, A, B, D).members());
+
+        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(B, 1, 10)))
+                .isTrue();
+        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(B, 2, 10)))
+                .isFalse();
+        assertThat(MissedGroup.isReported(stored, facts(D, 1, 30), facts(B, 1, 20)))
+                .isFalse();
+        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(C, 1, 10)))
+                .isFalse();
+    }
+
     private void accept(MemberId... members) {
         Stream.of(members)
                 .forEach(member -> evidence.accepted(
-                        facts(member, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false), evidence.now()));
+                        facts(member, 1, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false)));
     }
 
     private static GroupConfiguration group(long index, MemberId... voters) {
@@ -116,8 +142,8 @@ class MissedGroupTest {
                         .toList());
     }
 
-    private static HelloFacts facts(MemberId member, long end) {
-        DurableState forced = new DurableState(1, Optional.of(new LogPosition(1, end)));
+    private static HelloFacts facts(MemberId member, long term, long end) {
+        DurableState forced = new DurableState(term, Optional.of(new LogPosition(term, end)));
         return new HelloFacts("c1", member, start(member), 1, start(member), false, true, Map.of(), forced, forced);
     }
 

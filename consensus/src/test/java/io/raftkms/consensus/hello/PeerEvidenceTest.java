@@ -3,6 +3,7 @@ package io.raftkms.consensus.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.hello.HelloRule.HelloReason;
@@ -29,6 +30,8 @@ class PeerEvidenceTest {
     private static final String OWN_START = "a1".repeat(16);
     private static final String START = "d1".repeat(16);
     private static final String OTHER_START = "d2".repeat(16);
+    private static final MemberStart FIRST = new MemberStart(JOINER, START);
+    private static final MemberStart SECOND = new MemberStart(JOINER, OTHER_START);
     private static final MembershipRole.Found FOUND = new MembershipRole.Found(MembershipRole.VOTER, true);
 
     @TempDir
@@ -56,7 +59,7 @@ class PeerEvidenceTest {
     @Test
     void doesNotRecordAnUncommittedMembership() {
         for (MembershipRole place : new MembershipRole[] {MembershipRole.VOTER, MembershipRole.LISTENER}) {
-            evidence.accepted(joiner(), new MembershipRole.Found(place, false), evidence.now());
+            evidence.accepted(joiner(), new MembershipRole.Found(place, false));
         }
 
         assertThat(peers.current().hasListed(JOINER)).isFalse();
@@ -67,7 +70,7 @@ class PeerEvidenceTest {
     /** A new leader truncates entry 452, and the power fails before the entries that replace it are on disk. */
     @Test
     void acceptsAMemberWhoseUncommittedEntriesWereTruncatedAfterItsStart() throws Exception {
-        evidence.accepted(started(1, new LogPosition(17, 452)).get(), FOUND, evidence.now());
+        evidence.accepted(started(1, new LogPosition(17, 452)).get(), FOUND);
 
         assertThat(verdictOn(started(2, new LogPosition(17, 451))))
                 .isInstanceOf(HelloVerdict.AcceptUnlessPreviousStartRuns.class);
@@ -78,7 +81,7 @@ class PeerEvidenceTest {
     void refusesAMemberThatLostAnEntryWhichItReportedAsCommitted() throws Exception {
         OwnFacts first = started(1, new LogPosition(17, 452));
         first.forced(new DurableState(17, Optional.of(new LogPosition(17, 452))));
-        evidence.accepted(first.get(), FOUND, evidence.now());
+        evidence.accepted(first.get(), FOUND);
 
         assertThat(verdictOn(started(2, new LogPosition(17, 451))))
                 .isInstanceOfSatisfying(
@@ -104,9 +107,9 @@ class PeerEvidenceTest {
 
     @Test
     void recordsACommittedMembershipPermanently() {
-        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, false), evidence.now());
-        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, true), evidence.now());
-        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.ABSENT, true), evidence.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, false));
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, true));
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.ABSENT, true));
 
         assertThat(peers.current().hasListed(JOINER)).isTrue();
         assertThat(HelloRule.judge(CLUSTER, peers.current(), MembershipRole.ABSENT, joiner()))
@@ -117,9 +120,9 @@ class PeerEvidenceTest {
 
     @Test
     void recordsAcknowledgementsOfAKnownStart() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        evidence.acknowledged(JOINER, new LogPosition(3, 8));
-        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.accepted(joiner(), FOUND);
+        evidence.acknowledged(FIRST, new LogPosition(3, 8));
+        evidence.acknowledged(FIRST, new LogPosition(3, 7));
 
         evidence.saveEvidence();
 
@@ -128,79 +131,73 @@ class PeerEvidenceTest {
 
     @Test
     void recordsVotesOfAKnownStart() {
-        evidence.voted(JOINER, 9);
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        assertThat(votedTerm()).isZero();
-        evidence.voted(JOINER, 7);
-        evidence.voted(JOINER, 6);
+        evidence.accepted(joiner(), FOUND);
 
+        evidence.voted(FIRST, 7);
+        evidence.voted(FIRST, 6);
         evidence.saveEvidence();
 
         assertThat(votedTerm()).isEqualTo(7);
         assertThat(forced()).isEmpty();
-        now = now.plusSeconds(2);
-        evidence.voted(JOINER, 8);
-        evidence.saveEvidence();
-        assertThat(votedTerm()).isEqualTo(7);
     }
 
     @Test
     void collectsTheNewestAcknowledgementsFirst() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        evidence.setAcknowledgementSource(() -> evidence.acknowledged(JOINER, new LogPosition(3, 9)));
+        evidence.accepted(joiner(), FOUND);
+        evidence.setAcknowledgementSource(() -> evidence.acknowledged(FIRST, new LogPosition(3, 9)));
 
         evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 9));
     }
 
-    /** The acknowledgement may come from a newer start, which is not known yet. */
     @Test
-    void ignoresAnAcknowledgementLongAfterTheLastGreeting() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        now = now.plusSeconds(2);
-        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+    void recordsAnAcknowledgementLongAfterTheLastGreeting() {
+        evidence.accepted(joiner(), FOUND);
+        now = now.plusMinutes(1);
 
+        evidence.acknowledged(FIRST, new LogPosition(3, 8));
         evidence.saveEvidence();
 
-        assertThat(forced()).isEmpty();
+        assertThat(forced()).hasValue(new LogPosition(3, 8));
     }
 
+    /** A newer start takes part in Raft while its greeting, and older greetings before it, wait for a slow disk. */
     @Test
-    void anAnswerOfTheKnownStartCountsLikeAGreeting() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        now = now.plusSeconds(2);
-        evidence.answered(joiner(), evidence.now());
-        evidence.acknowledged(JOINER, new LogPosition(3, 9));
+    void acceptsAStartWhoseRepliesHaveOvertakenItsGreeting() throws Exception {
+        HelloFacts first = started(1, new LogPosition(3, 5)).get();
+        evidence.accepted(first, FOUND);
+        evidence.acknowledged(FIRST, new LogPosition(3, 7));
 
-        evidence.saveEvidence();
-
-        assertThat(forced()).hasValue(new LogPosition(3, 9));
-    }
-
-    /**
-     * A newer start reports what was durable when it began. What it acknowledged since then must not be compared with
-     * that.
-     */
-    @Test
-    void ignoresAcknowledgementsWhileANewerStartIsBeingJudged() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        evidence.acknowledged(JOINER, new LogPosition(3, 7));
-        evidence.greeted(joiner(OTHER_START));
-        evidence.acknowledged(JOINER, new LogPosition(3, 8));
-        evidence.voted(JOINER, 8);
-
+        evidence.accepted(first, FOUND);
+        evidence.acknowledged(SECOND, new LogPosition(4, 9));
+        evidence.voted(SECOND, 4);
         evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 7));
-        assertThat(votedTerm()).isZero();
+        assertThat(verdictOn(started(2, new LogPosition(3, 7))))
+                .isInstanceOf(HelloVerdict.AcceptUnlessPreviousStartRuns.class);
+    }
+
+    @Test
+    void refusesARestoredStartWhoseRepliesHaveOvertakenItsGreeting() throws Exception {
+        evidence.accepted(started(1, new LogPosition(3, 5)).get(), FOUND);
+        evidence.acknowledged(FIRST, new LogPosition(3, 7));
+
+        evidence.acknowledged(SECOND, new LogPosition(3, 9));
+        evidence.saveEvidence();
+
+        assertThat(verdictOn(started(2, new LogPosition(3, 6))))
+                .isInstanceOfSatisfying(
+                        HelloVerdict.Refuse.class,
+                        refuse -> assertThat(refuse.reason()).isEqualTo(HelloReason.LOG_OLD));
     }
 
     @Test
     void doesNotAttributeAcknowledgementsToALaterStart() {
-        evidence.accepted(joiner(), FOUND, evidence.now());
-        evidence.acknowledged(JOINER, new LogPosition(3, 7));
-        evidence.accepted(joiner(OTHER_START), FOUND, evidence.now());
+        evidence.accepted(joiner(), FOUND);
+        evidence.acknowledged(FIRST, new LogPosition(3, 7));
+        evidence.accepted(joiner(OTHER_START), FOUND);
 
         evidence.saveEvidence();
 
@@ -210,14 +207,14 @@ class PeerEvidenceTest {
     /** Its port is blocked, or the other one has an old address for it. */
     @Test
     void noticesAMemberThatAnswersButDoesNotCall() {
-        evidence.answered(joiner(), evidence.now());
+        evidence.answered(joiner());
         assertThat(evidence.membersUnableToCall())
                 .as("it may still be connecting")
                 .isEmpty();
 
         now = now.plusSeconds(9);
         assertThat(evidence.membersUnableToCall()).as("it may be gone").isEmpty();
-        evidence.answered(joiner(), evidence.now());
+        evidence.answered(joiner());
         assertThat(evidence.membersUnableToCall()).containsExactly(JOINER);
         evidence.reachedBy(JOINER);
 

@@ -3,6 +3,7 @@ package io.raftkms.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.storage.LogPosition;
 import java.lang.reflect.Proxy;
@@ -22,7 +23,7 @@ class DurabilityWatchTest {
     private static final MemberId B = new MemberId("b", "0b0b0b0b0b0b0b0b");
     private static final MemberId C = new MemberId("c", "0c0c0c0c0c0c0c0c");
 
-    private final Map<MemberId, Long> matched = new HashMap<>();
+    private final Map<MemberStart, Long> matched = new HashMap<>();
     private final Map<MemberId, LogPosition> acknowledged = new HashMap<>();
     private final Told told = new Told();
     private final DurableLog durable = new DurableLog();
@@ -33,8 +34,8 @@ class DurabilityWatchTest {
 
     private DurabilityWatchTest() {
         durable.written(10);
-        matched.put(B, 9L);
-        matched.put(C, 4L);
+        matched.put(new MemberStart(B, "b1"), 9L);
+        matched.put(new MemberStart(C, "c1"), 4L);
     }
 
     /** Entry 7 is not committed. The next leader may truncate it at b, whose shorter log is then correct. */
@@ -126,12 +127,12 @@ class DurabilityWatchTest {
         }
 
         @Override
-        public void acknowledged(MemberId by, LogPosition entry) {
-            acknowledged.put(by, entry);
+        public void acknowledged(MemberStart by, LogPosition entry) {
+            acknowledged.put(by.member(), entry);
         }
 
         @Override
-        public void voted(MemberId by, long term) {
+        public void voted(MemberStart by, long term) {
             throw new AssertionError("votes are not looked for");
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberStart;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.DurableVoteRpc.DurableVoteServices;
 import io.raftkms.consensus.ratis.DurableVoteRpc.ElectionParts;
@@ -61,7 +62,8 @@ class DurableVoteServicesTest {
 
         assertThat(services.requestVote(vote())).isEqualTo(REPLY);
 
-        assertThat(calls).containsExactly("requestVote", "requestVote", "new connection to b#1", "requestVote");
+        assertThat(calls)
+                .containsExactly("requestVote", "requestVote", "new connection to b#000000000000000b", "requestVote");
     }
 
     @Test
@@ -98,7 +100,12 @@ class DurableVoteServicesTest {
         failsOnceAsUnavailable(services);
 
         assertThat(calls)
-                .containsExactly("requestVote", "requestVote", "new connection to b#1", "requestVote", "requestVote");
+                .containsExactly(
+                        "requestVote",
+                        "requestVote",
+                        "new connection to b#000000000000000b",
+                        "requestVote",
+                        "requestVote");
     }
 
     @Test
@@ -126,7 +133,7 @@ class DurableVoteServicesTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("does not stand");
 
-        assertThat(calls).containsExactly("requestVote", "requestVote", "new connection to b#1");
+        assertThat(calls).containsExactly("requestVote", "requestVote", "new connection to b#000000000000000b");
     }
 
     @Test
@@ -139,7 +146,7 @@ class DurableVoteServicesTest {
         assertThat(granted).isEmpty();
         services.requestVote(vote());
 
-        assertThat(granted).containsExactly("b#1 in term 6");
+        assertThat(granted).containsExactly("start of b in term 6");
     }
 
     @Test
@@ -147,7 +154,7 @@ class DurableVoteServicesTest {
         DurableVoteServices services = services(() -> true);
         failsOnceAsUnavailable(services);
         now.addAndGet(UnreachableVoters.SAME_ELECTION.toNanos());
-        away.markReachable(RaftPeerId.valueOf("b#1"));
+        away.markReachable(RaftPeerId.valueOf("b#000000000000000b"));
 
         failsOnceAsUnavailable(services);
 
@@ -220,7 +227,7 @@ class DurableVoteServicesTest {
         voteFile = Files.writeString(group.resolve("raft-meta"), "term=6\nvotedFor=" + SELF + "\n");
         VoteDirectoryFsync force =
                 new VoteDirectoryFsync(group, MemberId.parse(SELF), new RecordedFailStop(), otherElectionWrites::get);
-        ObjLongConsumer<RaftPeerId> votes = (voter, term) -> granted.add(voter + " in term " + term);
+        ObjLongConsumer<MemberStart> votes = (voter, term) -> granted.add(voter.startId() + " in term " + term);
         return new DurableVoteServices(
                 inner,
                 new ElectionParts(force, stands, votes, away, patience, new Silence(), () -> false, appender -> {}),
@@ -241,7 +248,10 @@ class DurableVoteServicesTest {
 
     private static RequestVoteReplyProto reply(boolean granted) {
         return RequestVoteReplyProto.newBuilder()
-                .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(granted))
+                .setServerReply(new ReplyingStart("start of b")
+                        .named(RaftRpcReplyProto.newBuilder()
+                                .setSuccess(granted)
+                                .build()))
                 .setTerm(7)
                 .build();
     }
@@ -251,7 +261,7 @@ class DurableVoteServicesTest {
                 .setCandidateTerm(6)
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(RaftPeerId.valueOf(SELF).toByteString())
-                        .setReplyId(RaftPeerId.valueOf("b#1").toByteString()))
+                        .setReplyId(RaftPeerId.valueOf("b#000000000000000b").toByteString()))
                 .build();
     }
 }

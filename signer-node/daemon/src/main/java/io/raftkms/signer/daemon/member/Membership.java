@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>At the start: the configuration's {@code [cluster]} table or, without one, identity.json says which member of
- *       which cluster this is. The other members are those that this member saved last, or else those of the table.
+ *       which cluster this is. The others' addresses are those that this member saved last, or else those of the table.
  *   <li>Whenever the membership has changed, it is saved for the next start, so that nobody has to edit raftkms.toml. If
  *       that fails, a warning names the difference.
  *   <li>A member that was away while others were added would refuse the messages of a new one, which may lead now. So

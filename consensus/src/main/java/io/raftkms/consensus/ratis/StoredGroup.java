@@ -1,0 +1,70 @@
+package io.raftkms.consensus.ratis;
+
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Says who is a member until Raft runs. The answer comes from the files from which Ratis will load its membership, so
+ * that the hello never waits for a majority other than Raft's (decision 0130).
+ *
+ * <table>
+ *   <caption>The newest configuration entry in Raft's files</caption>
+ *   <tr><th>entry<th>members<th>the hello needs a majority of
+ *   <tr><td>there is none, or it does not name this member, which is joining or being removed<td>the configured
+ *       members<td>the configured voters
+ *   <tr><td>it begins a change<td>its new members<td>the new or the old voters, because a leader may discard the entry
+ *   <tr><td>any other entry<td>its members<td>its voters
+ * </table>
+ *
+ * @param group the membership, which is not known to be committed
+ * @param oldVoters the voters before a change that is in progress; otherwise empty
+ */
+@NullMarked
+public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> oldVoters) {
+    /** @param newest the newest configuration entry in Raft's files */
+    public static StoredGroup of(
+            Optional<LogEntryProto> newest, MemberId self, List<MemberSettings.Member> configured) {
+        return newest.map(entry -> of(entry, configured))
+                .filter(stored -> stored.everyone().stream()
+                        .anyMatch(member -> member.id().equals(self)))
+                .orElseGet(() -> new StoredGroup(GroupConfiguration.configured(configured), List.of()));
+    }
+
+    private static StoredGroup of(LogEntryProto entry, List<MemberSettings.Member> configured) {
+        RaftConfigurationProto logged = entry.getConfigurationEntry();
+        List<MemberSettings.Member> members = Stream.concat(
+                        members(logged.getPeersList(), false, configured),
+                        members(logged.getListenersList(), true, configured))
+                .toList();
+        List<MemberSettings.Member> old =
+                members(logged.getOldPeersList(), false, configured).toList();
+        return new StoredGroup(new GroupConfiguration(entry.getIndex(), false, !old.isEmpty(), members), old);
+    }
+
+    private static Stream<MemberSettings.Member> members(
+            List<RaftPeerProto> peers, boolean listeners, List<MemberSettings.Member> configured) {
+        return peers.stream()
+                .map(peer -> GroupLayout.member(ProtoUtils.toRaftPeer(peer), listeners))
+                .map(member -> GroupConfiguration.withAddressFrom(configured, member));
+    }
+
+    /** The members and the old voters. A member can be listed twice. */
+    public List<MemberSettings.Member> everyone() {
+        return Stream.concat(group.members().stream(), oldVoters.stream()).toList();
+    }
+
+    public Set<MemberId> oldVoterIds() {
+        return oldVoters.stream().map(MemberSettings.Member::id).collect(Collectors.toUnmodifiableSet());
+    }
+}
