@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -99,23 +100,34 @@ public final class SignedGuesses implements AutoCloseable {
         return found;
     }
 
-    /** Records that a run makes a guess. Durable when this returns. */
-    public synchronized void making(KeyId key, Guess guess) throws IOException {
-        Last before = inRunOf(key, guess);
-        put(key, new Last(guess.run(), before.number, Math.max(before.made, guess.number())));
-    }
-
-    /** Records that a signature for this guess may be released. Durable when this returns. */
-    public synchronized void signing(KeyId key, Guess guess) throws IOException {
-        Last before = inRunOf(key, guess);
-        if (before.isBefore(guess)) {
-            put(key, new Last(guess.run(), guess.number(), before.made));
+    /**
+     * Records the changes in their order. They share one fsync, and are durable when this returns. After an exception,
+     * none of them counts as recorded.
+     */
+    public synchronized void record(List<? extends GuessChange> changes) throws IOException {
+        Map<ByteBuffer, Last> next = new LinkedHashMap<>(last);
+        for (GuessChange change : changes) {
+            next.compute(name(change.key()), (_, known) -> after(known, change));
         }
+        if (next.equals(last)) {
+            return;
+        }
+        if (file.isPresent() && next.size() == last.size()) {
+            overwrite(file.get(), next);
+        } else {
+            replace(next);
+        }
+        last.putAll(next);
     }
 
-    private Last inRunOf(KeyId key, Guess guess) {
-        Last known = last.get(name(key));
-        return known != null && known.run == guess.run() ? known : new Last(guess.run(), 0, 0);
+    /** @param known null if the key has no record */
+    private static Last after(Last known, GuessChange change) {
+        Guess guess = change.guess();
+        Last before = known != null && known.run == guess.run() ? known : new Last(guess.run(), 0, 0);
+        return switch (change) {
+            case GuessChange.Making _ -> new Last(before.run, before.number, Math.max(before.made, guess.number()));
+            case GuessChange.Signing _ -> new Last(before.run, Math.max(before.number, guess.number()), before.made);
+        };
     }
 
     /**
@@ -137,36 +149,36 @@ public final class SignedGuesses implements AutoCloseable {
     }
 
     /**
-     * Writes a record. After a failed write the content of the disk is unknown, so the next write replaces the whole
-     * file.
+     * Writes the changed records in place. Each record stands alone, so a power failure may keep any of them. After a
+     * failure the content of the disk is unknown, so the next write replaces the whole file.
      */
-    private void put(KeyId key, Last next) throws IOException {
-        ByteBuffer name = name(key);
-        int place = 1 + last.keySet().stream().toList().indexOf(name);
-        if (place > 0 && file.isPresent()) {
-            RandomAccessFile open = file.get();
-            file = Optional.empty();
-            try {
-                open.seek((long) place * SLOT);
-                open.write(slot(name, next));
-                // Do not fsync the modification time, which would double the cost. Using the channel is safe because
-                // the writing thread is never interrupted.
-                open.getChannel().force(false);
-            } catch (IOException e) {
-                open.close();
-                throw e;
+    private void overwrite(RandomAccessFile open, Map<ByteBuffer, Last> next) throws IOException {
+        file = Optional.empty();
+        try {
+            long offset = SLOT;
+            for (Map.Entry<ByteBuffer, Last> record : next.entrySet()) {
+                if (!record.getValue().equals(last.get(record.getKey()))) {
+                    open.seek(offset);
+                    open.write(slot(record.getKey(), record.getValue()));
+                }
+                offset += SLOT;
             }
-            file = Optional.of(open);
-        } else {
-            close();
-            Map<ByteBuffer, Last> changed = new LinkedHashMap<>(last);
-            changed.put(name, next);
-            ByteBuffer all = ByteBuffer.allocate(SLOT * (1 + changed.size())).put(header());
-            changed.forEach((one, value) -> all.put(slot(one, value)));
-            DurableFiles.replace(path, all.array());
-            file = Optional.of(new RandomAccessFile(path.toFile(), "rw"));
+            // Do not fsync the modification time, which would double the cost. Using the channel is safe because the
+            // writing thread is never interrupted.
+            open.getChannel().force(false);
+        } catch (IOException e) {
+            open.close();
+            throw e;
         }
-        last.put(name, next);
+        file = Optional.of(open);
+    }
+
+    private void replace(Map<ByteBuffer, Last> next) throws IOException {
+        close();
+        ByteBuffer all = ByteBuffer.allocate(SLOT * (1 + next.size())).put(header());
+        next.forEach((name, value) -> all.put(slot(name, value)));
+        DurableFiles.replace(path, all.array());
+        file = Optional.of(new RandomAccessFile(path.toFile(), "rw"));
     }
 
     private static ByteBuffer name(KeyId key) {

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.GuessChange.Making;
+import io.raftkms.consensus.storage.GuessChange.Signing;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +37,10 @@ class SignedGuessesTest {
     @Test
     void provesThatNothingWasSignedFromLaterGuesses() throws IOException {
         try (SignedGuesses before = new SignedGuesses(directory)) {
-            before.making(ONE, guess(RUN, 1));
-            before.making(OTHER, guess(RUN, 1));
-            before.signing(ONE, guess(RUN, 4));
-            before.signing(ONE, guess(RUN, 3));
+            before.record(List.of(new Making(ONE, guess(RUN, 1))));
+            before.record(List.of(new Making(OTHER, guess(RUN, 1))));
+            before.record(List.of(new Signing(ONE, guess(RUN, 4))));
+            before.record(List.of(new Signing(ONE, guess(RUN, 3))));
         }
 
         SignedGuesses after = new SignedGuesses(directory);
@@ -52,13 +55,13 @@ class SignedGuessesTest {
     @Test
     void vouchesByItselfOnlyForAGuessThatItSawMadeAndNotSigned() throws IOException {
         try (SignedGuesses run = new SignedGuesses(directory)) {
-            run.making(ONE, guess(RUN, 4));
-            run.signing(ONE, guess(RUN, 4));
+            run.record(List.of(new Making(ONE, guess(RUN, 4))));
+            run.record(List.of(new Signing(ONE, guess(RUN, 4))));
             SignedGuesses backup = new SignedGuesses(directory);
-            run.making(ONE, guess(RUN, 5));
+            run.record(List.of(new Making(ONE, guess(RUN, 5))));
             SignedGuesses died = new SignedGuesses(directory);
-            run.signing(ONE, guess(RUN, 5));
-            run.making(ONE, guess(RUN, 6));
+            run.record(List.of(new Signing(ONE, guess(RUN, 5))));
+            run.record(List.of(new Making(ONE, guess(RUN, 6))));
 
             assertThat(backup.provesUnused(ONE, guess(RUN, 5))).isFalse();
             assertThat(died.provesUnused(ONE, guess(RUN, 5))).isTrue();
@@ -79,7 +82,7 @@ class SignedGuessesTest {
                 .isFalse();
         assertThat(directory.guesses()).doesNotExist();
         try (SignedGuesses written = new SignedGuesses(directory)) {
-            written.making(ONE, guess(RUN, 1));
+            written.record(List.of(new Making(ONE, guess(RUN, 1))));
         }
         byte[] bytes = Files.readAllBytes(directory.guesses());
         for (int at = 0; at < bytes.length; at++) {
@@ -96,16 +99,18 @@ class SignedGuessesTest {
     @Test
     void aFailedWriteDoesNotCount() throws IOException {
         SignedGuesses record = new SignedGuesses(directory);
-        record.making(ONE, guess(RUN, 1));
+        record.record(List.of(new Making(ONE, guess(RUN, 1))));
         record.close();
         Path away = root.resolveSibling(root.getFileName() + "-away");
         Files.move(root, away);
 
-        assertThatThrownBy(() -> record.signing(ONE, guess(RUN, 5))).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> record.signing(ONE, guess(RUN, 5))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> record.record(List.of(new Signing(ONE, guess(RUN, 5)))))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> record.record(List.of(new Signing(ONE, guess(RUN, 5)))))
+                .isInstanceOf(IOException.class);
 
         Files.move(away, root);
-        record.signing(ONE, guess(RUN, 5));
+        record.record(List.of(new Signing(ONE, guess(RUN, 5))));
         assertThat(new SignedGuesses(directory).provesUnsigned(ONE, guess(RUN, 5)))
                 .isFalse();
         record.close();

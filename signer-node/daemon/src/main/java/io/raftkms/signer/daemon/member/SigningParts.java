@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.storage.SignedGuesses;
 import io.raftkms.signer.admin.api.MissReason;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.daemon.PeriodicCheck;
@@ -91,7 +92,7 @@ record SigningParts(
         // The facts outside of the ledger on which a signature depends.
         Optional<SignedHeightsFile> file = recordSignedHeights(startup, cluster);
         SignedHeightsRecord signedHeights = file.isPresent() ? file.get() : SignedHeightsRecord.NONE;
-        GuessFile signedGuesses = startup.open().add(new GuessFile(cluster.data()));
+        GuessFile signedGuesses = startup.open().add(new GuessFile(new SignedGuesses(cluster.data())));
         UsualRpc usualRpc =
                 new UsualRpc(UsualRpc.portOfThisProcess(), System::nanoTime, ChainTasks.threads("rpc-search"));
         ChainReaders readers = new ChainReaders(
