@@ -516,7 +516,10 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         FollowerInfo follower = getFollower();
         Optional<Unanswered.Sent> sent =
                 unanswered.answered(reply.getServerReply().getCallId());
-        sent.ifPresent(request -> follower.updateLastRespondedAppendEntriesSendTime(request.at()));
+        if (acceptsLeader(reply)) {
+            // This renews the leader's lease.
+            sent.ifPresent(request -> follower.updateLastRespondedAppendEntriesSendTime(request.at()));
+        }
         follower.updateLastRpcResponseTime();
         switch (reply.getResult()) {
             case SUCCESS -> {
@@ -543,6 +546,17 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         notifyLogAppender();
+    }
+
+    /**
+     * Whether the follower has restarted its election timer for this leader. It does so before it compares the logs. A
+     * follower that answers {@code NOT_LEADER} may already have elected another leader (compare RATIS-2845).
+     */
+    private static boolean acceptsLeader(AppendEntriesReplyProto reply) {
+        return switch (reply.getResult()) {
+            case SUCCESS, INCONSISTENCY -> true;
+            case NOT_LEADER, UNRECOGNIZED -> false;
+        };
     }
 
     /**

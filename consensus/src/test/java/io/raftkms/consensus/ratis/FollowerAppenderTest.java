@@ -2,11 +2,60 @@ package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
 import java.net.ConnectException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FollowerAppenderTest {
+    private final List<String> callsToRatis = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({"SUCCESS, true", "INCONSISTENCY, true", "NOT_LEADER, false"})
+    void onlyAFollowerThatAcceptsTheLeaderRenewsItsLease(AppendResult result, boolean renews) throws Exception {
+        FollowerAppender appender = new FollowerAppender(
+                stub(RaftServer.Division.class), stub(LeaderState.class), stub(FollowerInfo.class), null, () -> false);
+        Field unanswered = FollowerAppender.class.getDeclaredField("unanswered");
+        unanswered.setAccessible(true);
+        ((FollowerAppender.Unanswered) unanswered.get(appender)).add(AppendEntriesRequestProto.getDefaultInstance());
+
+        appender.answered(AppendEntriesReplyProto.newBuilder().setResult(result).build());
+
+        assertThat(callsToRatis).contains("onAppendEntriesReply");
+        assertThat(callsToRatis.contains("updateLastRespondedAppendEntriesSendTime"))
+                .isEqualTo(renews);
+    }
+
+    /** Records each call, and answers it with an empty value. */
+    private <T> T stub(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            callsToRatis.add(method.getName());
+            Class<?> returned = method.getReturnType();
+            if (returned.isInterface()) {
+                return stub(returned);
+            }
+            return switch (returned.getSimpleName()) {
+                case "RaftProperties" -> new RaftProperties();
+                case "boolean" -> false;
+                case "int" -> 0;
+                case "long" -> 0L;
+                default -> null;
+            };
+        }));
+    }
+
     @Test
     void lostConnectionIsToldInOneLineWithItsCause() {
         Status status = Status.UNAVAILABLE
