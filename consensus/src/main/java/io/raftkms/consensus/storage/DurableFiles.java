@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -32,6 +33,9 @@ public final class DurableFiles {
 
     private static final FileAttribute<?> PRIVATE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /** File systems that are images: they cannot be written, and Linux rejects an fsync on them. */
+    private static final Set<String> IMAGES = Set.of("squashfs", "erofs", "iso9660", "cramfs", "romfs");
 
     private DurableFiles() {}
 
@@ -133,14 +137,38 @@ public final class DurableFiles {
     }
 
     /**
+     * Fsyncs a file that another program wrote, together with its name. The file may be read-only or a symbolic link.
+     *
+     * <p>Only an image, such as squashfs, needs no fsync. A read-only mount is no excuse for a failure: another mount
+     * may have written the file, and Linux also makes a file system read-only after a disk error.
+     */
+    public static void forceWithName(Path file) throws IOException {
+        Path target = file.toRealPath();
+        Path directoryOfName = file.toAbsolutePath().getParent();
+        for (Path path : List.of(target, target.getParent(), directoryOfName)) {
+            try {
+                forceReadable(path);
+            } catch (IOException e) {
+                if (!IMAGES.contains(Files.getFileStore(path).type())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
      * Fsyncs a directory, which makes the names in it durable. An interrupt does not abort this; the thread stays
      * interrupted.
      */
     public static void forceDirectory(Path directory) throws IOException {
+        forceReadable(directory);
+    }
+
+    private static void forceReadable(Path path) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             while (true) {
-                try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
                     channel.force(true);
                     return;
                 } catch (ClosedByInterruptException e) {

@@ -269,6 +269,40 @@ class ArchitectureTest {
         }
     }
 
+    /** {@code DurableFiles} knows which fsyncs a file needs, and which failures are harmless. */
+    @Test
+    void onlyDurableFilesAndOwnersOfOpenFilesFsync() {
+        Set<String> fsyncs = Set.of(
+                "java.io.FileDescriptor.sync",
+                "java.nio.MappedByteBuffer.force",
+                "java.nio.channels.AsynchronousFileChannel.force",
+                "java.nio.channels.FileChannel.force",
+                "java.nio.file.StandardOpenOption.DSYNC",
+                "java.nio.file.StandardOpenOption.SYNC");
+
+        Set<String> callers = ProductClasses.ALL.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access -> fsyncs.contains(access.getTargetOwner().getName() + "." + access.getName()))
+                .map(access -> ProductClasses.outermost(access.getOriginOwner()).getSimpleName())
+                .collect(Collectors.toSet());
+
+        assertThat(callers)
+                .isSubsetOf(
+                        "DurableFiles",
+                        "FileSync",
+                        // These append to a file or overwrite it in place.
+                        "AuditLog",
+                        "GivenShares",
+                        "KeyFileRemoval",
+                        "KnownAddresses",
+                        "SignedGuesses",
+                        // These fsync a new file through the descriptor that created it.
+                        "FileServer",
+                        "FsyncProbe",
+                        "NewFiles",
+                        "SecretFile");
+    }
+
     @Test
     void architecturePageNamesOnlyTypesThatExist() throws IOException {
         Set<String> types = new TreeSet<>();

@@ -49,7 +49,6 @@ final class Readers {
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
             entry("signer.daemon.keys.KnownReceivers", "the member's own list, compared as text"),
             entry("signer.home.keys.InventoryRecord", "hands the member's own file to AdminJson"),
-            entry("signer.daemon.keys.KeyEncryption", "opens files only to force them"),
             entry("signer.daemon.keys.KeyFileRemoval", "opens files only to overwrite them"),
             entry("signer.signing.threshold.Surveys", "a member's reply, read by generated Protobuf code alone"),
             entry("signer.operator.chain.KeyPush", "an answer from the terminal, compared as text"),

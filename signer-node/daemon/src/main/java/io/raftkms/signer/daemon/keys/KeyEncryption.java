@@ -24,7 +24,6 @@ import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +71,8 @@ public final class KeyEncryption {
      * A file that fails is reported, and stays as it was.
      *
      * @param done hears of each file that was encrypted
-     * @throws CommandException if a file has no usable passphrase; nothing has changed then
+     * @throws CommandException if a file has no usable passphrase, or the passphrase cannot be fsynced; nothing has
+     *     changed then
      */
     public KeyEncryptionReport run(Consumer<StoredKey> done) {
         KeyInventory inventory = pushed.inventory();
@@ -138,12 +138,15 @@ public final class KeyEncryption {
         }
     }
 
-    private static void force(Path file) {
-        try (FileInputStream in = new FileInputStream(file.toFile())) {
-            in.getFD().sync();
-            DurableFiles.forceDirectory(file.toRealPath().getParent());
-        } catch (IOException readOnlyFileSystem) {
-            return;
+    private static void force(Path file) throws KeyFaultException {
+        try {
+            DurableFiles.forceWithName(file);
+        } catch (IOException e) {
+            throw new KeyFaultException(
+                    MessageCode.FILE_NOT_WRITTEN,
+                    file + " cannot be fsynced, so nothing was encrypted: " + PlainCause.of(e),
+                    "Check the disk of that file, and that the member's user can read its directory. Then write the"
+                            + " file again, and repeat the command.");
         }
     }
 

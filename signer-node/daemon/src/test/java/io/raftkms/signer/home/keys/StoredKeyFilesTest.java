@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +38,8 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@link KeyDeletion} and {@link KeyEncryption} do to the files of a home. */
@@ -119,6 +122,28 @@ class StoredKeyFilesTest {
 
         assertRefused(MessageCode.KEY_PASSPHRASE_MISSING, this::encrypt);
         assertThat(store.inventory().files()).hasSize(2).noneMatch(StoredKey::encrypted);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void nothingIsEncryptedAfterAFailedFsync() throws Exception {
+        store.writer().store(SecretSeed.random(random));
+        configure(PUSHED);
+        Files.delete(configuration.file());
+        // This file can be read, but every fsync of it fails.
+        Files.createSymbolicLink(configuration.file(), Path.of("/proc/version"));
+
+        assertRefused(MessageCode.FILE_NOT_WRITTEN, this::encrypt);
+        assertThat(store.inventory().files()).hasSize(1).noneMatch(StoredKey::encrypted);
+    }
+
+    @Test
+    void aReadOnlyPassphraseFileIsAccepted() throws Exception {
+        store.writer().store(SecretSeed.random(random));
+        configure(PUSHED);
+        Files.setPosixFilePermissions(home.resolve("pass"), Set.of(PosixFilePermission.OWNER_READ));
+
+        assertThat(encrypt().encrypted()).hasSize(1);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The chains that the relay has learnt of, in {@code chains.json} of its home. The file can be lost, or the home
@@ -54,8 +55,9 @@ public record SavedChains(Path file) {
             if (!exists()) {
                 DurableFiles.replace(file, AdminJson.bytes(new Content(List.of())));
             }
-        } catch (IOException readOnly) {
-            LOG.debug("cannot create {}: {}", file, PlainCause.of(readOnly));
+        } catch (IOException e) {
+            LOG.atLevel(Files.isWritable(file.toAbsolutePath().getParent()) ? Level.WARN : Level.DEBUG)
+                    .log("cannot create {}: {}", file, PlainCause.of(e));
         }
     }
 

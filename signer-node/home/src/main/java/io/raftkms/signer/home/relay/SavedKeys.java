@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The public keys that the relay has shown to its nodes, in {@code public-keys.json} of its home. With them, a starting relay
@@ -65,8 +66,10 @@ public record SavedKeys(Path file, Executor writing) {
         writing.execute(() -> {
             try {
                 DurableFiles.replace(file, AdminJson.bytes(new Content(keys)));
-            } catch (IOException readOnly) {
-                LOG.debug("cannot write {}: {}", file, PlainCause.of(readOnly));
+            } catch (IOException e) {
+                // A relay may run in a read-only home.
+                LOG.atLevel(Files.isWritable(file.toAbsolutePath().getParent()) ? Level.WARN : Level.DEBUG)
+                        .log("cannot write {}: {}", file, PlainCause.of(e));
             }
         });
     }
