@@ -139,7 +139,8 @@ final class RunningRaft {
                 removal::closed);
         durable = stateMachine.durableLog();
         RaftGate gate = member.opened.add(new RaftGate(
-                new MemberStart(settings.self(), member.store.run().startId()),
+                member.layout.self(),
+                member.store.run().startId(),
                 member::mayRequestVotes,
                 member.roster,
                 member.tls,

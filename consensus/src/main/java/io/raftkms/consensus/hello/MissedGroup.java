@@ -61,9 +61,12 @@ public final class MissedGroup {
      * election, so an entry that may be uncommitted is not reported to a member that could win with a newer log.
      */
     static boolean isReported(GroupConfiguration newest, HelloFacts own, HelloFacts to) {
-        return newest.ids().contains(to.member())
-                && lacks(to.now().end(), newest)
-                && (newest.committed() || knownEnd(own).compareTo(knownEnd(to)) > 0);
+        if (!newest.ids().contains(to.member()) || !lacks(to.now().end(), newest)) {
+            return false;
+        }
+        LogPosition known = knownEnd(own);
+        LogPosition reached = new LogPosition(known.term(), Math.max(known.index(), newest.index()));
+        return newest.committed() || reached.compareTo(knownEnd(to)) > 0;
     }
 
     private static LogPosition knownEnd(HelloFacts facts) {

@@ -2,7 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.MemberStart;
+import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.tls.MemberTls;
@@ -79,6 +79,8 @@ import org.slf4j.LoggerFactory;
  *       the remaining checks
  *   <tr><td>{@link ListenerTimer}<td>entries, once a listener's timer has ended<td>the role must not change
  *       afterward
+ *   <tr><td>{@link JoiningVoter}<td>everything, once a joining member can vote<td>no entry may change the membership
+ *       meanwhile
  *   <tr><td>{@link GroupInterceptor}<td>snapshots, unless their membership is outdated<td>nothing may change
  *       between its check and the delivery
  *   <tr><td>{@link CommitBoundInterceptor}<td>everything, with a commit index that the message covers<td>innermost:
@@ -98,6 +100,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private final MemberTls tls;
     private final Silence silence;
     private final ListenerTimer listenerTimer;
+    private final JoiningVoter joiningVoter;
     /** The checks, in the order in which they run. */
     private final List<ServerInterceptor> checks;
 
@@ -106,7 +109,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             new DefaultEventLoopGroup(1, DaemonThreads.named("raft-closed-endpoint"));
 
     public RaftGate(
-            MemberStart start,
+            MemberSettings.Member own,
+            String startId,
             BooleanSupplier stands,
             Roster roster,
             MemberTls tls,
@@ -117,13 +121,14 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             VoteGracePeriod patience,
             Silence silence,
             Function<MemberId, CompletableFuture<byte[]>> askFacts) {
-        MemberId self = start.member();
+        MemberId self = own.id();
+        this.joiningVoter = new JoiningVoter(own);
         this.tls = tls;
         this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
         this.checks = List.of(
                 new FsyncedReplies(durable::index, this::runLater),
-                new ReplyingStart(start.startId()),
+                new ReplyingStart(startId),
                 new CallerInterceptor(roster, tls::isRevoked),
                 new RevokedInterceptor(
                         shown -> tls.isRevoked(shown) || tls.trust().isOfRemovedMember(shown)),
@@ -133,6 +138,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new PreVoteInterceptor(patience),
                 new OneAtATimeInterceptor(),
                 listenerTimer,
+                joiningVoter,
                 new GroupInterceptor(groups, groupRecord::arriving),
                 new CommitBoundInterceptor());
         this.connections = NettyUtils.newEventLoopGroup("raft-port-" + self.name(), CONNECTION_THREADS, true);
@@ -141,6 +147,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     /** Called once Raft is running. Entries that arrive earlier wait for this. */
     public void raftStarted(RaftServer.Division division) {
         listenerTimer.raftStarted(division);
+        joiningVoter.raftStarted(division);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The task fails only if its call has ended.

@@ -72,6 +72,9 @@
  *       raises the match index, and {@code RaftServerImpl.checkInconsistentAppendEntries} refuses entries that the
  *       follower has committed. After a lost reply, the match index stays behind until the next entry<td>the reply to a
  *       heartbeat acknowledges the previous entry once it is fsynced
+ *   <tr><td>{@code JoiningVoter} *: {@code RaftServerImpl.lifeCycle}, {@code setRole}, {@code changeToFollower}
+ *       <td>a member that is being added casts no Raft vote, although the joint membership needs it<td>a listener or a
+ *       starting server answers a candidate whose membership lists it as a voter
  *   <tr><td>{@code RaftGate.ListenerTimer} *, {@code MemberThreads.timers} *: names of the threads of
  *       {@code FollowerState}<td>{@code ServerState.updateConfiguration} makes a listener a follower and waits, under
  *       the monitor of {@code RaftServerImpl}, for its {@code FollowerState} to end. That thread may be waiting for the

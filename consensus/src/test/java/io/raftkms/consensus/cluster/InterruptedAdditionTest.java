@@ -21,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new member tells an addition that did not take effect from a removal. */
 @NullMarked
@@ -76,6 +78,24 @@ class InterruptedAdditionTest extends OwnCluster {
 
         cluster.change(addition);
         patiently().until(() -> joiner.leadership().role() == RaftRole.FOLLOWER);
+        assertJoinerKeepsRunning();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void joinerVotesIfItsAdditionNeedsANewLeaderAndAnotherMemberIsDead(boolean restarts) {
+        addOnlyInTheLogsOfLeaderAndJoiner();
+        cluster.kill(third.self());
+        if (restarts) {
+            cluster.kill(joiner.self());
+            cluster.start(joiner.self(), RatisTuning.PRODUCTION, Timeouts.LAN);
+        }
+        cluster.kill(first.self());
+        cluster.start(first.self(), RatisTuning.PRODUCTION, Timeouts.LAN);
+
+        patiently()
+                .until(() -> second.group().settled() && second.group().voters().contains(joiner.self()));
+        cluster.commit(new Command.Noop());
         assertJoinerKeepsRunning();
     }
 
