@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** One member of a test cluster: its home directory, and its process while it runs. */
@@ -31,6 +33,8 @@ public final class Member {
 
     private static final Duration STOP = Duration.ofSeconds(60);
     private static final int LAST_LINES = 20;
+    private static final int LAST_WORDS = 6;
+    private static final int FIRST_SIGNAL_EXIT = 128;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Program program;
@@ -41,6 +45,15 @@ public final class Member {
     private final HttpClient http;
     private List<String> prefix = List.of();
     private ChildProcess process;
+    private final List<Exit> earlierExits = new ArrayList<>();
+
+    /**
+     * The end of one of a member's processes.
+     *
+     * @param start the number of the process, counted from 1
+     * @param lastLines of its output
+     */
+    public record Exit(String member, int start, int code, String lastLines) {}
 
     Member(Program program, String name, Path home, Path log, int httpPort, HttpClient http) {
         this.program = program;
@@ -109,7 +122,28 @@ public final class Member {
         if (VERBOSE && !command.contains("--verbose")) {
             command.add("--verbose");
         }
+        Optional<Exit> previous = lastExit();
         process = ChildProcess.start(name, command, log);
+        previous.ifPresent(earlierExits::add);
+    }
+
+    /** The number of processes that were started so far. */
+    public synchronized int starts() {
+        return process == null ? 0 : earlierExits.size() + 1;
+    }
+
+    /** The ends of all its processes so far, including those that were killed. */
+    public synchronized List<Exit> exits() {
+        return Stream.concat(earlierExits.stream(), lastExit().stream()).toList();
+    }
+
+    private Optional<Exit> lastExit() {
+        if (process == null || process.isAlive()) {
+            return Optional.empty();
+        }
+        int code = process.exitCode().orElseThrow();
+        boolean byItself = code != 0 && code < FIRST_SIGNAL_EXIT && Files.exists(log);
+        return Optional.of(new Exit(name, starts(), code, byItself ? process.logTail(LAST_WORDS) : ""));
     }
 
     /** The running process, or the last one; null before the first start. */
@@ -151,6 +185,11 @@ public final class Member {
     /** Like {@link #status()}, for a member in another network namespace. Fails if the member is down or starting. */
     public ClusterStatus statusOnSocket() throws IOException {
         return ClusterStatus.parse(admin().get("/api/status"));
+    }
+
+    /** Whether the member reports that it would sign. This asks no other member. */
+    public boolean saysReady() throws InterruptedException {
+        return pages().saysReady();
     }
 
     public String metrics() throws InterruptedException {

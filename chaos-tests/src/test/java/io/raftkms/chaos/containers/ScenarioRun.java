@@ -100,7 +100,7 @@ final class ScenarioRun {
             faults.addAll(check.ask(() -> Released.of(seen)));
         }
         laps.over("judged");
-        return new Verdict(judgement, Optional.empty(), lost, events, impacts, faults, List.of());
+        return new Verdict(judgement, Optional.empty(), lost, events, impacts, faults, List.of(), List.of());
     }
 
     private void awaitSignatures(long more) {

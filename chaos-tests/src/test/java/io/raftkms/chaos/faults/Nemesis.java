@@ -26,6 +26,11 @@ public interface Nemesis {
         String name();
 
         Nemesis on(Targets targets, Victim victim);
+
+        /** Whether the fault waits until all earlier faults are healed, and has ended when {@link #begin} returns. */
+        default boolean runsAlone() {
+            return false;
+        }
     }
 
     /**

@@ -73,9 +73,17 @@ public record Schedule(List<Entry> entries) {
 
     /** Like {@link #random(long, Duration, Set)}, with the longest time from the end of one fault to the next fault. */
     public static Schedule random(long seed, Duration length, Set<Fault> faults, Duration longestPause) {
+        return draw(seed, length, faults.stream().sorted().toList(), longestPause);
+    }
+
+    /** Like {@link #random(long, Duration, Set)}, with any kinds of faults. Their order matters. */
+    public static Schedule random(long seed, Duration length, List<? extends FaultKind> kinds) {
+        return draw(seed, length, kinds, LONGEST_PAUSE);
+    }
+
+    private static Schedule draw(long seed, Duration length, List<? extends FaultKind> kinds, Duration longestPause) {
         int pauses = Math.max(1, Math.toIntExact(longestPause.toMillis()));
         Random random = new Random(seed);
-        List<Fault> kinds = faults.stream().sorted().toList();
         Victim[] victims = Victim.values();
         List<Entry> entries = new ArrayList<>();
         Duration at = Duration.ofMillis(random.nextInt(pauses));
@@ -285,7 +293,7 @@ public record Schedule(List<Entry> entries) {
                     if (at.compareTo(end) > 0) {
                         break;
                     }
-                    healUntil(at, open, pace);
+                    healUntil(entry.fault().runsAlone() ? NEVER : at, open, pace);
                     pace.until(at);
                     Nemesis nemesis = faults.apply(entry);
                     long begin = clockNanos.getAsLong();
@@ -297,7 +305,8 @@ public record Schedule(List<Entry> entries) {
                     Duration there = Duration.ofNanos(clockNanos.getAsLong() - zero);
                     Duration since = there.compareTo(at) > 0 ? there : at;
                     late = since.minus(entry.at());
-                    open.add(new Lasting(entry, nemesis, on, begin, since.plus(entry.lasting())));
+                    Duration until = entry.fault().runsAlone() ? since : since.plus(entry.lasting());
+                    open.add(new Lasting(entry, nemesis, on, begin, until));
                 }
                 ending.of(open);
             } catch (IOException | InterruptedException | RuntimeException | Error failed) {

@@ -84,6 +84,36 @@ class StormTest {
     }
 
     @Test
+    void aFaultThatRunsAloneWaitsForEarlierFaultsAndDelaysLaterOnes() throws IOException, InterruptedException {
+        Nemesis.FaultKind alone = new Nemesis.FaultKind() {
+            @Override
+            public String name() {
+                return "ALONE";
+            }
+
+            @Override
+            public Nemesis on(Targets targets, Schedule.Victim victim) {
+                return Fault.STOP.on(targets, victim);
+            }
+
+            @Override
+            public boolean runsAlone() {
+                return true;
+            }
+        };
+        String script = "1000 5000 kill leader\n2000 3000 alone leader\n2500 100 kill leader";
+        Storm storm = new Storm(entry -> entry.fault().on(targets, entry.victim()), now::get, told::add);
+
+        storm.run(Schedule.parse(script, word -> word.equals("alone") ? alone : Fault.KILL), this::pass);
+
+        assertThat(told)
+                .containsExactly(
+                        new PastFault(Fault.KILL, "a", nanos(1000), nanos(6000)),
+                        new PastFault(alone, "a", nanos(6000), nanos(6000)),
+                        new PastFault(Fault.KILL, "a", nanos(6500), nanos(6600)));
+    }
+
+    @Test
     void beginsNothingAfterItsEnd() throws IOException, InterruptedException {
         Storm storm = new Storm(
                 entry -> entry.fault().on(targets, entry.victim()), now::get, told::add, Duration.ofSeconds(2));

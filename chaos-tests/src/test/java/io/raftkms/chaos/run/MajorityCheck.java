@@ -69,9 +69,14 @@ public record MajorityCheck(Cluster cluster, Random random, Map<String, Machine>
      * @throws ConditionTimeoutException if it has no leader for as long as {@link Run#STUCK}
      */
     public List<String> ask(Supplier<Optional<Position>> highest) throws IOException, InterruptedException {
+        return ask(highest, cluster.names().size() / 2 + 1);
+    }
+
+    private List<String> ask(Supplier<Optional<Position>> highest, int members)
+            throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(cluster.names());
         Collections.shuffle(names, random);
-        List<String> majority = names.subList(0, names.size() / 2 + 1);
+        List<String> majority = names.subList(0, members);
         for (String member : majority) {
             cluster.start(member);
         }
@@ -138,22 +143,37 @@ public record MajorityCheck(Cluster cluster, Random random, Map<String, Machine>
          * @throws ConditionTimeoutException if something did not come back
          */
         List<String> end() throws IOException, InterruptedException {
+            List<String> broken = askMajority(run.members().names().size() / 2 + 1);
+            startTheRest();
+            return broken;
+        }
+
+        /** The first half of {@link #end}: starts this many members, and returns the promises that they have broken. */
+        List<String> askMajority(int members) throws IOException, InterruptedException {
             for (String node : targets.nodes()) {
                 targets.network().leave(node, true);
             }
             targets.dark().set(false);
-            List<String> broken = check.ask(run.released()::highest);
-            run.members().start();
-            run.members().awaitRecovery(Run.STUCK);
+            return check.ask(run.released()::highest, members);
+        }
+
+        /** Lets the members reach the nodes again. */
+        void admitNodes() throws IOException {
             for (String node : targets.nodes()) {
                 targets.network().comeBack(node);
             }
+        }
+
+        /** The second half of {@link #end}. */
+        void startTheRest() throws IOException, InterruptedException {
+            run.members().start();
+            run.members().awaitRecovery(Run.STUCK);
+            admitNodes();
             List<String> waiting = run.nodes().rest(Run.STUCK);
             if (!waiting.isEmpty()) {
                 throw new ConditionTimeoutException("without an answer after all were killed: " + waiting);
             }
             run.nodes().wake();
-            return broken;
         }
     }
 }

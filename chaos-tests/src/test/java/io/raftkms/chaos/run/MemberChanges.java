@@ -1,6 +1,5 @@
 package io.raftkms.chaos.run;
 
-import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -10,6 +9,7 @@ import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.Program.Outcome;
 import io.raftkms.chaos.faults.Network;
 import io.raftkms.chaos.faults.Network.Conditions;
+import io.raftkms.chaos.run.FinalExits.Excuse;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
@@ -42,14 +43,22 @@ final class MemberChanges implements AutoCloseable {
         REPLACE,
         REMOVE;
 
-        /** The changes with which a cluster of this size never has fewer than three or more than five members. */
-        static List<Change> possibleWith(int members) {
-            return switch (members) {
-                case 3 -> List.of(ADD, REPLACE);
-                case 4 -> List.of(ADD, REPLACE, REMOVE);
-                default -> List.of(REMOVE);
-            };
+        /** The changes that leave three to five members, and more members than the key's threshold. */
+        static List<Change> possibleWith(int members, int threshold) {
+            if (members >= 5) {
+                return List.of(REMOVE);
+            }
+            return members > Math.max(3, threshold + 1) ? List.of(ADD, REPLACE, REMOVE) : List.of(ADD, REPLACE);
         }
+    }
+
+    /** @param leaving the name of the member that is replaced or removed; empty for an addition */
+    record Planned(Change change, String leaving) {}
+
+    /** Ends a fault. */
+    @FunctionalInterface
+    interface Relief {
+        void give() throws IOException;
     }
 
     /** An unexpected error, wrong arguments and a lack of memory. No fault of a storm excuses them. */
@@ -58,6 +67,7 @@ final class MemberChanges implements AutoCloseable {
     private static final Duration COMMAND = Duration.ofMinutes(5);
 
     private static final int RETRY_MILLIS = 500;
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     /** @param fingerprint the host fingerprint that {@code join} has printed */
     private record Newcomer(Member member, Place place, String fingerprint) {
@@ -68,6 +78,7 @@ final class MemberChanges implements AutoCloseable {
     }
 
     private final Run run;
+    private final Liveness liveness;
     private final ProcessCluster cluster;
     private final Program program;
     private final Program build;
@@ -80,6 +91,9 @@ final class MemberChanges implements AutoCloseable {
     private final CountDownLatch last = new CountDownLatch(1);
     private final FutureTask<Boolean> work = new FutureTask<>(this::changeAgain);
     private final Thread thread = new Thread(work, "member-changes");
+    /** The operator's thread holds this permit during each change; {@link #pause} takes it away. */
+    private final Semaphore turn = new Semaphore(1, true);
+
     private final List<Change> done = new CopyOnWriteArrayList<>();
     private volatile String leavingName = "";
     private volatile String lastFailure = "no command has failed";
@@ -92,8 +106,9 @@ final class MemberChanges implements AutoCloseable {
      * @param places of the first members
      * @param out receives a line for each change and for each failed attempt
      */
-    MemberChanges(Run run, Program program, Program build, List<Place> places, long seed, PrintStream out) {
-        this.run = run;
+    MemberChanges(Liveness liveness, Program program, Program build, List<Place> places, long seed, PrintStream out) {
+        this.run = liveness.run();
+        this.liveness = liveness;
         this.cluster = run.members();
         this.program = program;
         this.build = build;
@@ -112,27 +127,82 @@ final class MemberChanges implements AutoCloseable {
         thread.start();
     }
 
+    boolean hasBegun() {
+        return thread.getState() != Thread.State.NEW;
+    }
+
     private boolean changeAgain() throws Exception {
+        int pauseMillis;
         do {
-            List<Member> members = List.copyOf(cluster.members());
-            List<Change> possible = Change.possibleWith(members.size());
-            Change change = possible.get(changes.nextInt(possible.size()));
-            Member old = members.get(changes.nextInt(members.size()));
-            leavingName = change == Change.ADD ? "" : old.name();
-            switch (change) {
-                case ADD -> admit(List.of("cluster", "add"), List.of());
-                case REPLACE -> admit(List.of("cluster", "replace", old.name()), List.of(old));
-                case REMOVE -> remove(old);
-            }
-            if (change != Change.ADD) {
-                // The member that leaves now may not know it yet, so it runs on until the next member leaves.
-                cluster.killRetired();
-                cluster.retire(old);
-            }
-            done.add(change);
-            out.println(change + " is complete; the members are " + String.join(" ", cluster.names()));
-        } while (!last.await(changes.nextInt(500, 5_000), TimeUnit.MILLISECONDS));
+            turn.acquire();
+            carryOut(draw());
+            pauseMillis = changes.nextInt(500, 5_000);
+            turn.release();
+        } while (!last.await(pauseMillis, TimeUnit.MILLISECONDS));
         return true;
+    }
+
+    /** Chooses the next change. A thread other than the operator's must {@link #pause} first. */
+    Planned draw() {
+        List<String> members = cluster.names();
+        List<Change> possible = Change.possibleWith(members.size(), liveness.threshold());
+        Change change = possible.get(changes.nextInt(possible.size()));
+        String old = members.get(changes.nextInt(members.size()));
+        return new Planned(change, change == Change.ADD ? "" : old);
+    }
+
+    private boolean carryOut(Planned planned) throws Exception {
+        leavingName = planned.leaving();
+        if (planned.change() == Change.ADD) {
+            admit(List.of("cluster", "add"), List.of());
+        } else {
+            Member old = cluster.member(planned.leaving());
+            liveness.exits().excuse(Excuse.REMOVAL, old.name(), old.starts(), Integer.MAX_VALUE);
+            if (planned.change() == Change.REPLACE) {
+                admit(List.of("cluster", "replace", old.name()), List.of(old));
+            } else {
+                remove(old);
+            }
+            // The member that leaves now may not know it yet, so it runs on until the next member leaves.
+            cluster.killRetired();
+            cluster.retire(old);
+        }
+        done.add(planned.change());
+        out.println(planned.change() + " is complete; the members are " + String.join(" ", cluster.names()));
+        return true;
+    }
+
+    /**
+     * Waits for the change that is under way, and begins no other until {@link #resume}. Call this only while no fault of
+     * the schedule lasts.
+     */
+    void pause() throws InterruptedException {
+        if (!await(() -> isFinished(work, Duration.ZERO) || turn.tryAcquire(1, TimeUnit.SECONDS), Run.STUCK)) {
+            throw stuck();
+        }
+    }
+
+    void resume() {
+        turn.release();
+    }
+
+    /**
+     * Carries out a change during a {@link #pause}, and returns as soon as it is complete.
+     *
+     * @param relief is given if the change is not complete after {@code patience}
+     */
+    void carryOutNow(Planned planned, Duration patience, Relief relief) throws IOException, InterruptedException {
+        FutureTask<Boolean> change = new FutureTask<>(() -> carryOut(planned));
+        Thread operator = Thread.ofPlatform().name("member-change").daemon().start(change);
+        try {
+            if (!await(() -> isFinished(change, POLL), patience)) {
+                relief.give();
+                awaitEnd(change);
+            }
+        } finally {
+            change.cancel(true);
+            operator.join();
+        }
     }
 
     /** @param leaving the member that is replaced, if any */
@@ -140,7 +210,7 @@ final class MemberChanges implements AutoCloseable {
         List<Member> staying = new ArrayList<>(cluster.members());
         staying.removeAll(leaving);
         Newcomer newcomer = invite();
-        boolean shares = ConsensusKey.threshold().isPresent();
+        boolean shares = liveness.threshold() > 1;
         List<String> words = new ArrayList<>(command);
         words.addAll(List.of(newcomer.argument(), "--to", newcomer.fingerprint(), "--wait", shares ? "3" : "20"));
         repeat(String.join(" ", command) + " " + newcomer.place().name(), () -> {
@@ -255,13 +325,34 @@ final class MemberChanges implements AutoCloseable {
      */
     void finish() throws InterruptedException {
         last.countDown();
-        if (thread.getState() == Thread.State.NEW) {
-            return;
+        if (hasBegun()) {
+            awaitEnd(work);
+            cluster.killRetired();
         }
-        long end = System.nanoTime() + Run.STUCK.toNanos();
-        while (!isFinished()) {
+    }
+
+    private void awaitEnd(FutureTask<Boolean> task) throws InterruptedException {
+        if (!await(() -> isFinished(task, POLL), Run.STUCK)) {
+            throw stuck();
+        }
+    }
+
+    private IllegalStateException stuck() {
+        return new IllegalStateException("a change of the members is stuck: " + lastFailure);
+    }
+
+    /** A condition that waits for a moment before it is false. */
+    @FunctionalInterface
+    private interface Awaited {
+        boolean comes() throws InterruptedException;
+    }
+
+    /** Keeps the members running, as their service manager would, and returns whether the condition came in time. */
+    private boolean await(Awaited condition, Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        while (!condition.comes()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("a change of the members is stuck: " + lastFailure);
+                return false;
             }
             for (Member member : cluster.members()) {
                 if (member.name().equals(leavingName)) {
@@ -272,12 +363,12 @@ final class MemberChanges implements AutoCloseable {
                 }
             }
         }
-        cluster.killRetired();
+        return true;
     }
 
-    private boolean isFinished() throws InterruptedException {
+    private static boolean isFinished(FutureTask<Boolean> task, Duration wait) throws InterruptedException {
         try {
-            return work.get(1, TimeUnit.SECONDS);
+            return task.get(wait.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException notYet) {
             return false;
         } catch (ExecutionException failed) {

@@ -8,6 +8,7 @@ import io.raftkms.chaos.validators.Driver.Heights;
 import io.raftkms.chaos.validators.Driver.HonestDriver;
 import io.raftkms.chaos.validators.Driver.Tally;
 import io.raftkms.chaos.validators.HostileDriver;
+import io.raftkms.chaos.validators.PersistentDriver;
 import io.raftkms.chaos.validators.ValidatorNode;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
 import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
@@ -29,6 +30,7 @@ public final class Nodes implements AutoCloseable {
     private final Plan plan;
     private final Observer observer;
     private final LoopKind first;
+    private final boolean persistent;
     private final List<Integer> ports;
     private final Heights heights = new Heights(0);
     private final List<Driver> drivers = new ArrayList<>();
@@ -37,12 +39,14 @@ public final class Nodes implements AutoCloseable {
      * Takes ports, but does not listen yet.
      *
      * @param first accept loop of the first honest node; old and new take turns
+     * @param persistent whether the first honest node is a {@link PersistentDriver}
      */
-    Nodes(String chainId, Plan plan, Observer observer, LoopKind first) throws IOException {
+    Nodes(String chainId, Plan plan, Observer observer, LoopKind first, boolean persistent) throws IOException {
         this.chainId = chainId;
         this.plan = plan;
         this.observer = observer;
         this.first = first;
+        this.persistent = persistent;
         ports = FreePorts.take(plan.honest() + plan.hostile());
     }
 
@@ -67,7 +71,13 @@ public final class Nodes implements AutoCloseable {
 
     /** Starts all nodes: they listen, and begin to ask for signatures. */
     void start() throws IOException {
-        for (int i = 0; i < plan.honest(); i++) {
+        if (persistent) {
+            ValidatorNode node = node(0, first, PersistentDriver.TIMINGS);
+            boolean alone = ports.size() == 1;
+            drivers.add(new PersistentDriver(
+                    node, chainId, plan.rate(), heights, alone, plan.rawBytes(), observer::nowNanos));
+        }
+        for (int i = drivers.size(); i < plan.honest(); i++) {
             ValidatorNode node = node(i, i % 2 == 0 ? first : first.other(), NodeTimings.defaults());
             // Two nodes of a key never have the same time in a proposal, so only one of them proposes.
             drivers.add(
@@ -85,6 +95,11 @@ public final class Nodes implements AutoCloseable {
     private ValidatorNode node(int number, LoopKind generation, NodeTimings timings) throws IOException {
         InetSocketAddress listen = new InetSocketAddress(BOUND, ports.get(number));
         return new ValidatorNode(names().get(number), listen, chainId, generation, timings, observer);
+    }
+
+    /** The node of a storm that cannot skip a position. */
+    PersistentDriver persistent() {
+        return (PersistentDriver) drivers.getFirst();
     }
 
     List<Long> signedByEach() {

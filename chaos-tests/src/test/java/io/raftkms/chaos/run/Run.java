@@ -203,14 +203,23 @@ public record Run(
     public static <T> T with(
             Program program, Plan plan, Path directory, LoopKind first, Consumer<Observation> listener, Body<T> body)
             throws IOException, InterruptedException, MalformedException {
-        return with(program, plan, Place.apart(), directory, first, listener, body);
+        Cast usual = new Cast(Place.apart(), ConsensusKey.sharing(), false);
+        return with(program, plan, usual, directory, first, listener, body);
     }
 
-    /** The same with other members than the usual three. */
-    public static <T> T with(
+    /**
+     * The members and nodes of a run.
+     *
+     * @param sharing the options of {@code cluster init} that split the key, if any
+     * @param persistentNode whether the first honest node never skips a position
+     */
+    record Cast(List<Place> places, List<String> sharing, boolean persistentNode) {}
+
+    /** The same with other members and nodes than usual. */
+    static <T> T with(
             Program program,
             Plan plan,
-            List<Place> places,
+            Cast cast,
             Path directory,
             LoopKind first,
             Consumer<Observation> listener,
@@ -219,10 +228,16 @@ public record Run(
         ConsensusKey key = ConsensusKey.generate(directory.resolve("key.json"));
         Path observations = directory.resolve(OBSERVATIONS);
         Released released = new Released();
+        List<Place> places = cast.places();
         try (ObserverFile observer = new ObserverFile(observations, Clock.systemUTC());
-                Nodes nodes = new Nodes(CHAIN_ID, plan, new Overheard(observer, released.andThen(listener)), first);
-                ProcessCluster members =
-                        ProcessCluster.create(program, directory, CHAIN_ID, nodes.addresses(), key.file(), places);
+                Nodes nodes = new Nodes(
+                        CHAIN_ID,
+                        plan,
+                        new Overheard(observer, released.andThen(listener)),
+                        first,
+                        cast.persistentNode());
+                ProcessCluster members = ProcessCluster.create(
+                        program, directory, CHAIN_ID, nodes.addresses(), key.file(), places, cast.sharing());
                 EndsWithUs hook = new EndsWithUs(members::close);
                 Relays relays = new Relays(program, members);
                 EndsWithUs relaysHook = new EndsWithUs(relays::close);

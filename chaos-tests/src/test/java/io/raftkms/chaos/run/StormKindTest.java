@@ -18,8 +18,8 @@ class StormKindTest {
 
     @Test
     void neighbouringSeedsGiveEveryKindAndAlwaysTurbulence() {
-        assertThat(LongStream.range(0, 100).mapToObj(StormKind::drawn).distinct())
-                .hasSize(8)
+        assertThat(LongStream.range(0, 200).mapToObj(StormKind::drawn).distinct())
+                .hasSize(12)
                 .allMatch(StormKind::turbulence);
     }
 
@@ -46,8 +46,16 @@ class StormKindTest {
     }
 
     @Test
+    void fourMembersHaveThreeOfFourShares() throws IOException {
+        StormKind kind = storm("--members 4").kind();
+
+        assertThat(kind.threshold()).isEqualTo(3);
+        assertThat(kind.sharing()).containsExactly("--threshold", "3", "--allow-even");
+    }
+
+    @Test
     void refusesValuesThatItDoesNotKnow() {
-        assertThatIllegalArgumentException().isThrownBy(() -> storm("--members 4"));
+        assertThatIllegalArgumentException().isThrownBy(() -> storm("--members 6"));
         assertThatIllegalArgumentException().isThrownBy(() -> storm("--changes true"));
     }
 }

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param events the faults that happened
  * @param impacts the effect of each of them on nodes, in the same order
  * @param faults what is wrong; empty if everything held
+ * @param liveness those of the faults that {@link Liveness} has found
  * @param attacks what hostile nodes tried, and what they got
  */
 public record Verdict(
@@ -33,6 +34,7 @@ public record Verdict(
         List<PastFault> events,
         List<Impact> impacts,
         List<String> faults,
+        List<Liveness.Breach> liveness,
         List<String> attacks) {
     /**
      * The effect of each fault on nodes.

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Makes a node send one request after the other until it is closed. The node may fall behind the given rate. */
 public abstract class Driver implements AutoCloseable {
@@ -77,6 +78,10 @@ public abstract class Driver implements AutoCloseable {
 
     Answer ask(PrivvalMessage.Asked asked) throws IOException, InterruptedException {
         return count(node.ask(asked));
+    }
+
+    boolean isRunning() {
+        return running;
     }
 
     Answer count(Answer answer) {
@@ -155,7 +160,7 @@ public abstract class Driver implements AutoCloseable {
      * A node that follows the chain. For each height it asks for proposal, prevote and precommit, and then for its key and,
      * on a chain of Celestia, for raw bytes.
      */
-    public static final class HonestDriver extends Driver {
+    public static class HonestDriver extends Driver {
         /**
          * How many heights a slower second node of a key may be behind. It then asks for votes that are over; signers
          * remember the last 32.
@@ -201,14 +206,25 @@ public abstract class Driver implements AutoCloseable {
             } else {
                 step++;
             }
+            Position position = new Position(height, 0, step);
             Block block = requests.block(height, 0, 0);
-            ask(requests.at(new Position(height, 0, step), block, clockNanos.getAsLong()));
+            obtain(position, () -> requests.at(position, block, clockNanos.getAsLong()));
             if (step == Position.PRECOMMIT) {
                 node().refreshPublicKey();
                 for (int i = 0; i < rawBytes; i++) {
                     node().askRaw(PrivvalWriting.rawRequest(requests.rawBytes(height, i)));
                 }
             }
+        }
+
+        /**
+         * Asks for one position, and returns when the node may go on to the next.
+         *
+         * @param request makes the request with the present time
+         */
+        void obtain(Position position, Supplier<PrivvalMessage.Asked> request)
+                throws IOException, InterruptedException {
+            ask(request.get());
         }
     }
 

@@ -119,13 +119,18 @@ public final class ValidatorNode implements AutoCloseable {
     /** Asks until there is an answer or the node gives up, which is recorded too. */
     public Answer ask(PrivvalMessage.Asked asked) throws IOException, InterruptedException {
         long begin = observer.nowNanos();
-        Answer answer = exchange(PrivvalWriting.signRequest(asked), PrivvalMessage.Signed.class);
+        Answer answer = attempt(asked);
         if (answer instanceof Answer.Lost) {
             Canonical message = asked.message();
             String signBytes = HexFormat.of().formatHex(message.signBytes());
             observe(Observation.Event.LOST, asked.kind(), message.chainId(), message.position(), signBytes, begin);
         }
         return answer;
+    }
+
+    /** Like {@link #ask}, for a caller that will ask again. Giving up is therefore not recorded. */
+    Answer attempt(PrivvalMessage.Asked asked) throws InterruptedException {
+        return exchange(PrivvalWriting.signRequest(asked), PrivvalMessage.Signed.class);
     }
 
     /**

@@ -206,6 +206,31 @@ class ValidatorNodeTest {
     }
 
     @Test
+    void aPersistentNodeRepeatsAVoteWithANewTimeAndAProposalUnchanged() throws Exception {
+        List<PrivvalMessage.Asked> asked = new CopyOnWriteArrayList<>();
+        Function<PrivvalMessage, Optional<byte[]>> refusesEachOnce = message -> {
+            if (message instanceof PrivvalMessage.Asked request) {
+                asked.add(request);
+            }
+            return asked.size() % 2 == 1 ? FakeSigner.refusal(message) : FakeSigner.signature(message);
+        };
+        try (FakeSigner signer = signer(refusesEachOnce)) {
+            Driver driver = new PersistentDriver(node, CHAIN, 1000, new Heights(0), true, 0, observer::nowNanos);
+            driver.start();
+            await().until(() -> driver.tally().signed() >= 2);
+            driver.stop(5_000);
+        }
+
+        assertThat(asked)
+                .extracting(request -> request.message().position().step())
+                .startsWith(Position.PROPOSAL, Position.PROPOSAL, Position.PREVOTE, Position.PREVOTE);
+        assertThat(asked.get(1).message().signBytes())
+                .isEqualTo(asked.get(0).message().signBytes());
+        assertThat(asked.get(3).message().signBytes())
+                .isNotEqualTo(asked.get(2).message().signBytes());
+    }
+
+    @Test
     void anHonestNodeFollowsTheChainStepByStep() throws Exception {
         Heights heights = new Heights(0);
         try (FakeSigner signer = signer(FakeSigner::signature)) {
