@@ -133,7 +133,7 @@ final class DiskVariants {
                         "return Optional.empty();"),
                 new Edit(
                         HELLO + "HelloExchange.java",
-                        "return refusals.isEmpty() && 2 * yes > voters.size();",
-                        "return 2 * yes > voters.size();"));
+                        "return refusals.isEmpty() && (majorityAllows(",
+                        "return (majorityAllows("));
     }
 }

@@ -89,7 +89,7 @@ public final class Mutants {
     }
 
     static List<Variant> variants() {
-        return Stream.of(RuleVariants.all(), ReleaseVariants.all(), DiskVariants.all())
+        return Stream.of(RuleVariants.all(), ReleaseVariants.all(), DiskVariants.all(), LivenessVariants.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -193,6 +193,12 @@ public final class Mutants {
 
         /** A member runs with blank or old files. The code that put them there finds this. */
         static final String S4 = "S4";
+
+        /** In a storm, an intact member exited with a code that systemd does not restart. */
+        static final String FINAL_EXIT = "final exit";
+
+        /** In a storm, a healthy majority did not sign the position at which a node stood. */
+        static final String NO_SIGNATURE = "not signed";
 
         /**
          * What the judge finds, from the public key and the observations, and when it could first find it: it is asked

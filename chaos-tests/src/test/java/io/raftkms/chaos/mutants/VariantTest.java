@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that every mutant still fits the sources. Whether it is caught takes processes, and this does not. */
 class VariantTest {
-    private static final int ALL = 20;
+    private static final int ALL = 23;
     /** Tests run in the module's own directory. */
     private static final Path HOME = Path.of("").toAbsolutePath().getParent();
 
