@@ -65,7 +65,8 @@ public final class DurableFiles {
         forceDirectory(file.getParent());
     }
 
-    private static void createPrivate(Path file) throws IOException {
+    /** Creates an empty file for its owner only. Neither the file nor its name is durable yet. */
+    public static void createPrivate(Path file) throws IOException {
         Files.createFile(file, PRIVATE);
         FileOwner.copyFromDirectory(file);
     }

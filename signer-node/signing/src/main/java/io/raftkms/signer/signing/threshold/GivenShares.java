@@ -66,6 +66,9 @@ final class GivenShares implements AutoCloseable {
     private final Map<KeyId, OfKey> keys = new HashMap<>();
     private boolean closed;
 
+    /** Held during {@link #force}, so that no caller returns while another one is still writing its changes. */
+    private final Object forcing = new Object();
+
     private static final class OfKey {
         final RandomAccessFile file;
         final NavigableMap<HeightRoundStep, ByteString> hashes = new TreeMap<>();
@@ -78,6 +81,8 @@ final class GivenShares implements AutoCloseable {
 
         boolean written = true;
         boolean forced = true;
+        /** Whether this process has fsynced the name of the file. Guarded by {@link #forcing}. */
+        boolean named;
 
         OfKey(RandomAccessFile file) {
             this.file = file;
@@ -198,18 +203,34 @@ final class GivenShares implements AutoCloseable {
 
     /** Writes the second copy of every record that has changed, and fsyncs it. Signing does not wait for the fsync. */
     void force() throws IOException {
-        List<RandomAccessFile> changed = new ArrayList<>();
-        synchronized (this) {
-            for (OfKey given : keys.values()) {
-                if (!given.forced) {
-                    write(given, SECOND_COPY);
-                    given.forced = true;
-                    changed.add(given.file);
+        synchronized (forcing) {
+            List<OfKey> changed = new ArrayList<>();
+            try {
+                writeSecondCopies(changed);
+                for (OfKey given : changed) {
+                    given.file.getFD().sync();
                 }
+                if (changed.stream().anyMatch(given -> !given.named)) {
+                    DurableFiles.forceDirectory(directory);
+                    changed.forEach(given -> given.named = true);
+                }
+            } catch (IOException e) {
+                // The next call writes them again, because a failed fsync can leave clean pages that the disk lacks.
+                synchronized (this) {
+                    changed.forEach(given -> given.forced = false);
+                }
+                throw e;
             }
         }
-        for (RandomAccessFile file : changed) {
-            file.getFD().sync();
+    }
+
+    private synchronized void writeSecondCopies(List<OfKey> written) throws IOException {
+        for (OfKey given : keys.values()) {
+            if (!given.forced) {
+                write(given, SECOND_COPY);
+                given.forced = true;
+                written.add(given);
+            }
         }
     }
 
@@ -263,7 +284,8 @@ final class GivenShares implements AutoCloseable {
             Path path = directory.resolve(
                     Sha256.hex((key.publicKey().hex() + key.chainId()).getBytes(StandardCharsets.UTF_8)));
             if (Files.notExists(path)) {
-                DurableFiles.create(path, new byte[0]);
+                // An fsync here would delay the votes of all chains.
+                DurableFiles.createPrivate(path);
             }
             byte[] content = Files.readAllBytes(path);
             given = new OfKey(new RandomAccessFile(path.toFile(), "rw"));
