@@ -5,4 +5,7 @@ package io.raftkms.consensus;
  *
  * @param startId the random id that the process has chosen at its start
  */
-public record MemberStart(MemberId member, String startId) {}
+public record MemberStart(MemberId member, String startId) {
+    /** Stands for the id in the Raft replies of 0.4.0, which do not name their start. */
+    public static final String UNNAMED = "";
+}

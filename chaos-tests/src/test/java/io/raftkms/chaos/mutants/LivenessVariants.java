@@ -45,12 +45,12 @@ final class LivenessVariants {
         return List.of(
                 new Edit(
                         CONSENSUS + "ratis/StoredGroup.java",
-                        "return newest.map(entry -> of(entry, configured))",
-                        "return Optional.<StoredGroup>empty()"),
+                        "entries.isEmpty() || configured.size() == 1",
+                        "!configured.isEmpty()"),
                 new Edit(
                         CONSENSUS + "hello/MissedGroup.java",
-                        "newest.committed() || reached.compareTo(knownEnd(to)) > 0",
-                        "newest.committed()"));
+                        "newest.committed() || !newest.changing()",
+                        "newest.settled()"));
     }
 
     /** The leader asks before the commit, and the partner answers. */

@@ -232,8 +232,14 @@ public final class RatisClusterMember implements ClusterMember {
                         failStop)
                 .run());
         marks = new StoredMarks(store);
-        stored = StoredGroup.of(store.newestMembership(), settings.self(), settings.members());
         peers = opened.add(store.openPeers(failStop));
+        PeersFile known = peers.current();
+        stored = StoredGroup.of(
+                store.memberships(),
+                settings.self(),
+                settings.members(),
+                known.counted().keySet(),
+                other -> known.hasListed(other) || tls.trust().isRemoved(other));
 
         new PortBinding("Raft", settings.bindHost(), self.raftPort()).requireFree(isAlone());
         PortBinding peerPort = new PortBinding("peer", settings.bindHost(), self.peerPort()).requireFree(isAlone());

@@ -242,7 +242,7 @@ public final class HelloExchange implements AutoCloseable {
         doubts.remove(other);
         answers.put(other, reply);
         GroupConfiguration newest = group;
-        if (MissedGroup.isReported(newest, self.get(), facts)) {
+        if (MissedGroup.isReported(newest, facts)) {
             calls.hello(other, HelloMessages.encode(new HelloCall.MissedMembership(newest)));
         }
         return Optional.empty();

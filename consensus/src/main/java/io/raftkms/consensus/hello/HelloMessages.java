@@ -271,7 +271,7 @@ public final class HelloMessages {
         /** Asks whether the caller may run. */
         record Greeting(HelloFacts facts) implements HelloCall {}
 
-        /** Tells a member which membership its log lacks: see {@link MissedGroup}. */
+        /** Tells a member which decided membership its log lacks: see {@link MissedGroup}. */
         record MissedMembership(GroupConfiguration group) implements HelloCall {}
     }
 

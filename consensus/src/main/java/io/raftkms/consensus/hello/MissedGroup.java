@@ -4,19 +4,17 @@ import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.storage.LogPosition;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Discovers a membership change that this member missed. While this member was unreachable, the members that it knows
  * may have been replaced. It might then have no member left to ask, and would refuse calls from the members that it
- * needs. Every member therefore reports its membership to any member whose log lacks that entry. After a restart,
- * a member cannot tell whether the entry is committed, so it reports the entry if its own log is the newer one.
+ * needs. Every member therefore reports its membership to any member whose log lacks that entry. It reports
+ * only a membership that no leader can discard, because a report keeps the receiver from standing for election.
  *
  * <table>
  *   <caption>How this member handles a reported membership</caption>
@@ -57,22 +55,12 @@ public final class MissedGroup {
     }
 
     /**
-     * Whether a member reports its newest membership to another member. A report keeps the receiver from standing for
-     * election, so an entry that may be uncommitted is not reported to a member that could win with a newer log.
+     * Whether a member reports its newest membership to another member. A restarted member cannot tell which entries are
+     * committed. However, a leader writes the second entry of a change only after the first one is committed.
      */
-    static boolean isReported(GroupConfiguration newest, HelloFacts own, HelloFacts to) {
-        if (!newest.ids().contains(to.member()) || !lacks(to.now().end(), newest)) {
-            return false;
-        }
-        LogPosition known = knownEnd(own);
-        LogPosition reached = new LogPosition(known.term(), Math.max(known.index(), newest.index()));
-        return newest.committed() || reached.compareTo(knownEnd(to)) > 0;
-    }
-
-    private static LogPosition knownEnd(HelloFacts facts) {
-        return Stream.concat(facts.begun().end().stream(), facts.now().end().stream())
-                .max(Comparator.naturalOrder())
-                .orElse(new LogPosition(0, 0));
+    static boolean isReported(GroupConfiguration newest, HelloFacts to) {
+        boolean decided = newest.committed() || !newest.changing();
+        return decided && newest.ids().contains(to.member()) && lacks(to.now().end(), newest);
     }
 
     /** Whether a log ends before the entry of this membership. */

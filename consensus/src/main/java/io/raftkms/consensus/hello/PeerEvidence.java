@@ -31,10 +31,19 @@ public final class PeerEvidence {
     /** Longer than a member needs to connect again after any restart. */
     private static final Duration UNCALLED = Duration.ofSeconds(8);
 
+    /** Members greet every second. */
+    private static final Duration UNNAMED_KNOWN_FOR = Duration.ofMillis(1500);
+
     private final PeersStore peers;
     private final LongSupplier nanoTime;
     /** The accepted start id of each member, unless another start has been heard from since. */
-    private final Map<MemberId, String> heard = new ConcurrentHashMap<>();
+    private final Map<MemberId, KnownStart> heard = new ConcurrentHashMap<>();
+
+    /** The last start of each member that has named itself in a reply. */
+    private final Map<MemberId, String> named = new ConcurrentHashMap<>();
+
+    /** An accepted start, and the time at which it last greeted or answered. */
+    private record KnownStart(String startId, long at) {}
     /**
      * Buffers evidence, because the applying thread adds to it for every entry, and each update of {@link PeersStore}
      * copies all records.
@@ -85,7 +94,7 @@ public final class PeerEvidence {
         } else {
             peers.update(file -> file.with(by.member(), of(by, place, file.known(by.member()))));
         }
-        heard.put(by.member(), by.startId());
+        heard.put(by.member(), new KnownStart(by.startId(), now()));
     }
 
     /**
@@ -102,7 +111,9 @@ public final class PeerEvidence {
 
     /** Called when a greeting arrives, before it is evaluated. */
     void greeted(HelloFacts by) {
-        heard.computeIfPresent(by.member(), (_, accepted) -> accepted.equals(by.startId()) ? accepted : null);
+        heard.computeIfPresent(
+                by.member(),
+                (_, accepted) -> accepted.startId().equals(by.startId()) ? new KnownStart(by.startId(), now()) : null);
     }
 
     /** Called when a member answers a greeting. */
@@ -131,7 +142,7 @@ public final class PeerEvidence {
     }
 
     public void acknowledged(MemberStart by, LogPosition entry) {
-        told.merge(by, new Evidence(0, Optional.of(entry)), Evidence::mergedWith);
+        told(by, new Evidence(0, Optional.of(entry)));
     }
 
     /**
@@ -139,7 +150,27 @@ public final class PeerEvidence {
      * term again.
      */
     public void voted(MemberStart by, long term) {
-        told.merge(by, new Evidence(term, Optional.empty()), Evidence::mergedWith);
+        told(by, new Evidence(term, Optional.empty()));
+    }
+
+    private void told(MemberStart by, Evidence evidence) {
+        if (by.startId().equals(MemberStart.UNNAMED)) {
+            presumedStart(by.member()).ifPresent(start -> told.merge(start, evidence, Evidence::mergedWith));
+        } else {
+            named.put(by.member(), by.startId());
+            told.merge(by, evidence, Evidence::mergedWith);
+        }
+    }
+
+    /**
+     * The start that has probably sent a reply of 0.4.0. Without this guess, a restored member would go unnoticed during
+     * a rolling upgrade. The guess can be wrong only if the member restarts as 0.4.0 again.
+     */
+    private Optional<MemberStart> presumedStart(MemberId member) {
+        return Optional.ofNullable(heard.get(member))
+                .filter(last -> now() - last.at() < UNNAMED_KNOWN_FOR.toNanos())
+                .filter(last -> !last.startId().equals(named.get(member)))
+                .map(last -> new MemberStart(member, last.startId()));
     }
 
     /** @param take records the acknowledgements that Raft currently knows */

@@ -190,11 +190,8 @@ public final class DurableVoteRpc implements RpcType {
             RequestVoteReplyProto reply = services.requestVote(request);
             parts.away().markReachable(voter);
             if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-                ReplyingStart.of(reply.getServerReply())
-                        .ifPresent(start -> parts.granted()
-                                .accept(
-                                        new MemberStart(GroupLayout.memberId(voter), start),
-                                        request.getCandidateTerm()));
+                MemberStart by = new MemberStart(GroupLayout.memberId(voter), ReplyingStart.of(reply.getServerReply()));
+                parts.granted().accept(by, request.getCandidateTerm());
             }
             return reply;
         }
@@ -358,7 +355,7 @@ public final class DurableVoteRpc implements RpcType {
      *
      * @param force makes Raft votes durable before they are sent
      * @param stands whether this member may request votes
-     * @param granted is notified of every vote that names its start, with its term, before the vote
+     * @param granted is notified of every vote that this member receives as a candidate, with its term, before the vote
      *     counts. The vote is durable, because a voter answers only after its fsync. Must return immediately
      * @param away remembers which voters could not be reached
      * @param patience is notified of this member's votes for itself

@@ -280,11 +280,10 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** Call this before the match index is raised, because that can release a signature. */
     private synchronized void noteAcknowledged(RaftRpcReplyProto reply, long index) {
-        Optional<String> start = index < 0 ? Optional.empty() : ReplyingStart.of(reply);
-        if (start.isEmpty()) {
+        if (index < 0) {
             return;
         }
-        MemberStart by = new MemberStart(followerId, start.get());
+        MemberStart by = new MemberStart(followerId, ReplyingStart.of(reply));
         long before = acknowledged
                 .filter(known -> known.by().equals(by))
                 .map(Acknowledged::index)

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.MemberStart;
 import java.util.List;
-import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -39,10 +39,10 @@ final class ReplyingStart implements ServerInterceptor {
                 .build();
     }
 
-    /** The id of the start that has sent a reply; empty if the reply does not name it. */
-    static Optional<String> of(RaftRpcReplyProto reply) {
+    /** The id of the start that has sent a reply; {@link MemberStart#UNNAMED} if the reply does not name it. */
+    static String of(RaftRpcReplyProto reply) {
         List<ByteString> named = reply.getUnknownFields().getField(FIELD).getLengthDelimitedList();
-        return named.size() == 1 ? Optional.of(named.getFirst().toStringUtf8()) : Optional.empty();
+        return named.size() == 1 ? named.getFirst().toStringUtf8() : MemberStart.UNNAMED;
     }
 
     RaftRpcReplyProto named(RaftRpcReplyProto reply) {

@@ -4,8 +4,8 @@ import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -23,6 +23,8 @@ import org.jspecify.annotations.NullMarked;
  *   <tr><th>entry<th>members<th>the hello needs a majority of
  *   <tr><td>there is none, or it does not name this member, which is joining or being removed<td>the configured
  *       members<td>the configured voters
+ *   <tr><td>the configuration is newer, as beside a restored log: it has a voter that this member has never known, or
+ *       lacks a founding member of the entry<td>the configured members<td>the configured voters
  *   <tr><td>it begins a change<td>its new members<td>the new or the old voters, because a leader may discard the entry
  *   <tr><td>any other entry<td>its members<td>its voters
  * </table>
@@ -32,13 +34,33 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> oldVoters) {
-    /** @param newest the newest configuration entry in Raft's files */
+    /**
+     * @param entries the configuration entries in Raft's files, oldest first
+     * @param founders the members with which this member has formed the cluster
+     * @param known whether this member's other files show that a member is or was in the cluster
+     */
     public static StoredGroup of(
-            Optional<LogEntryProto> newest, MemberId self, List<MemberSettings.Member> configured) {
-        return newest.map(entry -> of(entry, configured))
-                .filter(stored -> stored.everyone().stream()
-                        .anyMatch(member -> member.id().equals(self)))
-                .orElseGet(() -> new StoredGroup(GroupConfiguration.configured(configured), List.of()));
+            List<LogEntryProto> entries,
+            MemberId self,
+            List<MemberSettings.Member> configured,
+            Set<MemberId> founders,
+            Predicate<MemberId> known) {
+        StoredGroup fallback = new StoredGroup(GroupConfiguration.configured(configured), List.of());
+        if (entries.isEmpty() || configured.size() == 1) {
+            return fallback;
+        }
+        List<StoredGroup> history =
+                entries.stream().map(entry -> of(entry, configured)).toList();
+        StoredGroup newest = history.getLast();
+        boolean hasStranger = fallback.group.voters().stream()
+                .anyMatch(voter -> !known.test(voter) && history.stream().noneMatch(stored -> stored.names(voter)));
+        boolean lacksFounder =
+                newest.group.voters().stream().anyMatch(voter -> founders.contains(voter) && !fallback.names(voter));
+        return newest.names(self) && !hasStranger && !lacksFounder ? newest : fallback;
+    }
+
+    private boolean names(MemberId id) {
+        return everyone().stream().anyMatch(member -> member.id().equals(id));
     }
 
     private static StoredGroup of(LogEntryProto entry, List<MemberSettings.Member> configured) {

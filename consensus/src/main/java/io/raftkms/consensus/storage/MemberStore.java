@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberFaultException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -50,15 +50,16 @@ public record MemberStore(
         return GroupFile.in(current);
     }
 
-    /** The configuration entry that Ratis will start with; empty if there is none. Call it before Raft starts. */
-    public Optional<LogEntryProto> newestMembership() throws MemberFaultException {
+    /** The configuration entries in Raft's files, oldest first. Ratis will start with the last one. */
+    public List<LogEntryProto> memberships() throws MemberFaultException {
         // An interrupted purge can leave entries before the snapshot that were never committed.
         long snapshot = raftData.snapshot().map(LogPosition::index).orElse(-1L);
         Stream<LogEntryProto> logged =
                 raftData.memberships().values().stream().filter(entry -> entry.getIndex() > snapshot);
         try {
             return Stream.concat(logged, groupFile().saved().stream())
-                    .max(Comparator.comparingLong(LogEntryProto::getIndex));
+                    .sorted(Comparator.comparingLong(LogEntryProto::getIndex))
+                    .toList();
         } catch (IOException e) {
             throw DiskFault.reading(groupFile().path(), e);
         }

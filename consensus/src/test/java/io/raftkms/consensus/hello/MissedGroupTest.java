@@ -112,24 +112,24 @@ class MissedGroupTest {
     }
 
     @Test
-    void reportsAMembershipThatMayBeUncommittedOnlyToAnOlderLog() {
-        GroupConfiguration stored =
-                new GroupConfiguration(20, false, false, group(20, A, B, D).members());
+    void reportsOnlyAMembershipThatNoLeaderCanDiscard() {
+        List<MemberSettings.Member> members = group(20, A, B, D).members();
+        HelloFacts behind = facts(B, 10);
 
-        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(B, 1, 10)))
+        assertThat(MissedGroup.isReported(new GroupConfiguration(20, false, false, members), behind))
                 .isTrue();
-        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(B, 2, 10)))
+        assertThat(MissedGroup.isReported(new GroupConfiguration(20, true, true, members), behind))
+                .isTrue();
+        assertThat(MissedGroup.isReported(new GroupConfiguration(20, false, true, members), behind))
                 .isFalse();
-        assertThat(MissedGroup.isReported(stored, facts(D, 1, 30), facts(B, 1, 20)))
-                .isFalse();
-        assertThat(MissedGroup.isReported(stored, facts(D, 1, 20), facts(C, 1, 10)))
-                .isFalse();
+        assertThat(MissedGroup.isReported(group(20, A, B, D), facts(B, 20))).isFalse();
+        assertThat(MissedGroup.isReported(group(20, A, B, D), facts(C, 10))).isFalse();
     }
 
     private void accept(MemberId... members) {
         Stream.of(members)
-                .forEach(member -> evidence.accepted(
-                        facts(member, 1, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false)));
+                .forEach(member ->
+                        evidence.accepted(facts(member, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false)));
     }
 
     private static GroupConfiguration group(long index, MemberId... voters) {
@@ -142,8 +142,8 @@ class MissedGroupTest {
                         .toList());
     }
 
-    private static HelloFacts facts(MemberId member, long term, long end) {
-        DurableState forced = new DurableState(term, Optional.of(new LogPosition(term, end)));
+    private static HelloFacts facts(MemberId member, long end) {
+        DurableState forced = new DurableState(1, Optional.of(new LogPosition(1, end)));
         return new HelloFacts("c1", member, start(member), 1, start(member), false, true, Map.of(), forced, forced);
     }
 

@@ -194,6 +194,31 @@ class PeerEvidenceTest {
     }
 
     @Test
+    void holdsAMemberOfThePreviousReleaseToItsRepliesWhileItGreets() {
+        MemberStart unnamed = new MemberStart(JOINER, MemberStart.UNNAMED);
+        evidence.accepted(joiner(), FOUND);
+
+        evidence.acknowledged(unnamed, new LogPosition(3, 7));
+        now = now.plusSeconds(2);
+        evidence.acknowledged(unnamed, new LogPosition(3, 8));
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 7));
+    }
+
+    /** The member has returned to the previous release. */
+    @Test
+    void doesNotAttributeAnUnnamedReplyToAStartThatNamesItself() {
+        evidence.accepted(joiner(), FOUND);
+        evidence.acknowledged(FIRST, new LogPosition(3, 7));
+
+        evidence.acknowledged(new MemberStart(JOINER, MemberStart.UNNAMED), new LogPosition(3, 8));
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 7));
+    }
+
+    @Test
     void doesNotAttributeAcknowledgementsToALaterStart() {
         evidence.accepted(joiner(), FOUND);
         evidence.acknowledged(FIRST, new LogPosition(3, 7));

@@ -6,7 +6,7 @@ import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -18,10 +18,11 @@ class StoredGroupTest {
     private static final Member B = member("b");
     private static final Member C = member("c");
     private static final Member D = member("d");
+    private static final Set<MemberId> FOUNDERS = Set.of(A.id(), B.id(), C.id());
 
     @Test
     void usesTheConfiguredMembersWithoutALog() {
-        StoredGroup stored = StoredGroup.of(Optional.empty(), B.id(), List.of(A, B, C));
+        StoredGroup stored = StoredGroup.of(List.of(), B.id(), List.of(A, B, C), FOUNDERS, FOUNDERS::contains);
 
         assertThat(stored).isEqualTo(new StoredGroup(GroupConfiguration.configured(List.of(A, B, C)), List.of()));
     }
@@ -55,14 +56,27 @@ class StoredGroupTest {
         assertThat(stored(List.of(before, B, D), List.of()).group().members()).containsExactly(A, B, D);
     }
 
+    @Test
+    void prefersAConfigurationThatIsNewerThanTheLog() {
+        List<Member> restored = List.of(A, B, C);
+
+        assertThat(stored(restored, List.of(), List.of(A, B, C, D)).group().members())
+                .containsExactly(A, B, C, D);
+        assertThat(stored(restored, List.of(), List.of(A, B)).group().members()).containsExactly(A, B);
+    }
+
     private static StoredGroup stored(List<Member> voters, List<Member> oldVoters) {
+        return stored(voters, oldVoters, List.of(A, B, C));
+    }
+
+    private static StoredGroup stored(List<Member> voters, List<Member> oldVoters, List<Member> configured) {
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setIndex(7)
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder()
                         .addAllPeers(peers(voters))
                         .addAllOldPeers(peers(oldVoters)))
                 .build();
-        return StoredGroup.of(Optional.of(entry), B.id(), List.of(A, B, C));
+        return StoredGroup.of(List.of(entry), B.id(), configured, FOUNDERS, FOUNDERS::contains);
     }
 
     private static List<RaftPeerProto> peers(List<Member> members) {
