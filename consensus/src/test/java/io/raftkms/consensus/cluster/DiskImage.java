@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 record DiskImage(SortedMap<String, byte[]> files) {
     private static final Pattern SEGMENT = Pattern.compile(".*/log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
     private static final Pattern NEVER_READ = Pattern.compile(".*(/\\.new-[^/]*|\\.tmp|\\.lock)");
+    private static final Pattern RECORDED = Pattern.compile("\"\\w+(#|\"\\s*:\\s*(\\{|true))");
 
     /** What a kill would leave. No file may be renamed or deleted meanwhile. */
     static DiskImage of(Path directory) {
@@ -90,6 +91,26 @@ record DiskImage(SortedMap<String, byte[]> files) {
             }
         }
         return kinds + ", a log of " + beginnings + " parts";
+    }
+
+    /** The names of the member's own files, and for each JSON file its tables, flags and member names. */
+    Set<String> records() {
+        Set<String> records = new TreeSet<>();
+        files.forEach((name, content) -> {
+            if (name.matches("[^./][^/]*\\.json")) {
+                String text = new String(content, StandardCharsets.UTF_8);
+                records.add(name
+                        + RECORDED.matcher(text)
+                                .results()
+                                .map(found -> found.group().replaceAll("[\\s\":#{]", ""))
+                                .toList());
+            }
+        });
+        records.add(files.keySet().stream()
+                .filter(name -> name.matches("[^./][^/]*"))
+                .toList()
+                .toString());
+        return records;
     }
 
     static String withoutNumbers(String path) {

@@ -9,6 +9,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.SweptCluster.Exit;
 import io.raftkms.consensus.cluster.SweptCluster.Run;
 import io.raftkms.consensus.cluster.SweptCluster.State;
+import io.raftkms.consensus.cluster.Trials.Trial;
 import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,14 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,7 +43,8 @@ import org.jspecify.annotations.NullMarked;
  * repairs. Raft then restarts once for each layout of the repaired files, or always with {@code RAFTKMS_ALL=yes}. All
  * this uses {@link PortlessMember}. Finally, complete members restart once from each layout.
  *
- * <p>Each fsync is also stalled, in one {@link StallTrial} for each kind of election.
+ * <p>Each fsync is also stalled, in one {@link StallTrial} for each kind of election. {@link BareMajorities} must sign
+ * after a power loss of all members at each call and in each stall. {@link GroupSweep} adds the changes of membership.
  */
 @NullMarked
 final class DiskSweep {
@@ -91,10 +91,6 @@ final class DiskSweep {
 
     private record Crash(String name, State left) {}
 
-    private interface Trial {
-        void run() throws IOException, MemberFaultException;
-    }
-
     private final SweptEvent event;
     private final SweptCluster cluster;
     private final State before;
@@ -102,12 +98,19 @@ final class DiskSweep {
     /** For each shape the last crash, after which the most entries must survive. */
     private final Map<String, Crash> crashes = new LinkedHashMap<>();
 
+    /** The power losses of all members, by the shapes of their disks. */
+    private final Map<String, Crash> powerLosses = new LinkedHashMap<>();
+
     /** One state for each layout of the repaired files. */
     private final Map<String, State> layouts = new ConcurrentHashMap<>();
 
-    private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
+    private final Trials outcomes;
+    private final BareMajorities majorities;
 
-    private DiskSweep(SweptEvent event, SweptCluster cluster, State formed) throws IOException, MemberFaultException {
+    private DiskSweep(SweptEvent event, SweptCluster cluster, State formed, Trials outcomes, BareMajorities majorities)
+            throws IOException, MemberFaultException {
+        this.outcomes = outcomes;
+        this.majorities = majorities;
         this.event = event;
         this.cluster = cluster;
         before = event.prepare(cluster, formed);
@@ -132,24 +135,32 @@ final class DiskSweep {
         SweptCluster cluster = new SweptCluster(directory, new DiskSteps(socket));
         State formed = cluster.form();
         List<DiskSweep> sweeps = new ArrayList<>();
+        List<Trials> all = new ArrayList<>();
+        BareMajorities majorities = new BareMajorities(cluster);
         for (String selection : selections) {
             String[] parts = selection.split("=", 2);
-            DiskSweep sweep = new DiskSweep(SweptEvent.valueOf(parts[0]), cluster, formed);
-            sweep.attempt("the sweep", () -> sweep.sweep(Pattern.compile(parts[1])));
-            System.out.println("sweep: total " + selection + ": " + sweep.points.size() + " calls, " + sweep.counts);
-            sweeps.add(sweep);
+            Pattern selected = Pattern.compile(parts[1]);
+            Trials outcomes = new Trials(parts[0]);
+            all.add(outcomes);
+            if (Stream.of(SweptChange.values()).anyMatch(change -> change.name().equals(parts[0]))) {
+                GroupSweep sweep = new GroupSweep(SweptChange.valueOf(parts[0]), cluster, outcomes, majorities);
+                outcomes.attempt("the sweep", () -> sweep.sweep(selected));
+            } else {
+                DiskSweep sweep = new DiskSweep(SweptEvent.valueOf(parts[0]), cluster, formed, outcomes, majorities);
+                outcomes.attempt("the sweep", () -> sweep.sweep(selected));
+                sweeps.add(sweep);
+            }
+            System.out.println("sweep: total " + selection + ": " + outcomes);
         }
         Set<String> restarted = new HashSet<>();
         for (DiskSweep sweep : sweeps) {
             sweep.layouts.forEach((layout, state) -> {
                 if (restarted.add(layout)) {
-                    sweep.attempt("RESTART " + layout, () -> sweep.restartComplete(state));
+                    sweep.outcomes.attempt("RESTART " + layout, () -> sweep.restartComplete(state));
                 }
             });
         }
-        return sweeps.stream()
-                .mapToInt(sweep -> sweep.counts.getOrDefault("failed", 0))
-                .sum();
+        return all.stream().mapToInt(Trials::failures).sum();
     }
 
     private void sweep(Pattern selected) throws IOException, MemberFaultException {
@@ -172,15 +183,22 @@ final class DiskSweep {
             }
         }
         Map<String, Trial> stalls = stalls();
+        Map<String, Trial> starts = new LinkedHashMap<>();
+        for (Crash loss : powerLosses.values()) {
+            String name = "MAJORITY after " + loss.name() + ", image " + starts.size();
+            starts.put(name, () -> majorities.startFounders(loss.left(), event.tuning(), outcomes));
+        }
+        starts.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
         trials.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
         stalls.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
-        assertThat(trials.size() + stalls.size())
+        assertThat(trials.size() + stalls.size() + starts.size())
                 .as("trials that match %s", selected)
                 .isPositive();
-        attemptAll(trials, SIDE_BY_SIDE);
-        attemptAll(stalls, STALLS_SIDE_BY_SIDE);
+        outcomes.attemptAll(trials, SIDE_BY_SIDE);
+        outcomes.attemptAll(starts, STALLS_SIDE_BY_SIDE);
+        outcomes.attemptAll(stalls, STALLS_SIDE_BY_SIDE);
         if (!stalls.isEmpty()) {
-            assertThat(counts).as("outcomes of the stalls").containsKey(StallTrial.STALLED);
+            assertThat(outcomes.counts()).as("outcomes of the stalls").containsKey(StallTrial.STALLED);
         }
     }
 
@@ -202,31 +220,16 @@ final class DiskSweep {
     }
 
     private void stall(Point point, StallTrial.Election election) throws IOException, MemberFaultException {
+        List<State> losses = new ArrayList<>();
         try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER, THIRD)) {
             Points counter = new Points(run, TIMED_CALLS);
             Predicate<DiskSteps.Call> isPoint = call -> counter.next(call).equals(Optional.of(point));
-            if (!StallTrial.run(cluster, run, event.candidate, isPoint, election, this::count)) {
+            if (!StallTrial.run(cluster, run, event.candidate, isPoint, election, this::count, losses)) {
                 count("not reached: STALL " + point);
             }
         }
-    }
-
-    private void attemptAll(Map<String, Trial> trials, int sideBySide) {
-        ExecutorService threads = Executors.newFixedThreadPool(sideBySide);
-        trials.entrySet().stream()
-                .map(trial -> CompletableFuture.runAsync(() -> attempt(trial.getKey(), trial.getValue()), threads))
-                .toList()
-                .forEach(CompletableFuture::join);
-        threads.shutdown();
-    }
-
-    private void attempt(String name, Trial trial) {
-        try {
-            trial.run();
-            System.out.println("sweep: passed " + event + "=" + name);
-        } catch (IOException | MemberFaultException | RuntimeException | AssertionError e) {
-            count("failed");
-            System.out.println("sweep: FAILED " + event + "=" + name + ": " + e);
+        for (State loss : losses) {
+            majorities.startFounders(loss, event.tuning(), outcomes);
         }
     }
 
@@ -238,13 +241,14 @@ final class DiskSweep {
     }
 
     private void count(String outcome) {
-        counts.merge(outcome, 1, Integer::sum);
+        outcomes.count(outcome);
     }
 
     /** Lets the event happen without a fault, and collects its points and what a crash would leave at each of them. */
     private void record() throws IOException, MemberFaultException {
         try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER);
-                PosixDisk disk = new PosixDisk(run.home(VICTIM))) {
+                PosixDisk disk = new PosixDisk(run.home(VICTIM));
+                PosixDisk partner = new PosixDisk(run.home(PARTNER))) {
             Points counter = new Points(run, List.of());
             AtomicBoolean over = new AtomicBoolean();
             run.disk = (call, perform) -> {
@@ -253,13 +257,14 @@ final class DiskSweep {
                     if (over.get()) {
                         return;
                     }
-                    if (call.name().equals("fsync") && call.file().startsWith(run.home(VICTIM))) {
-                        disk.synced(call.file());
+                    if (call.name().equals("fsync")) {
+                        (call.file().startsWith(run.home(VICTIM)) ? disk : partner).synced(call.file());
                     }
                     Optional<Point> point = counter.next(call);
                     if (point.isPresent()) {
                         points.add(point.get());
-                        addCrashes(point.get().toString(), run.state(), disk);
+                        count("calls");
+                        addCrashes(point.get().toString(), run.state(), disk, partner.fsynced());
                     }
                 }
             };
@@ -272,16 +277,19 @@ final class DiskSweep {
             }
             synchronized (run) {
                 over.set(true);
-                addCrashes("the event", run.state(), disk);
+                addCrashes("the event", run.state(), disk, partner.fsynced());
             }
         }
         assertThat(points).as("points of %s", event).extracting(Point::call).contains(event.typicalCall);
     }
 
-    private void addCrashes(String after, State state, PosixDisk disk) throws IOException {
+    private void addCrashes(String after, State state, PosixDisk disk, DiskImage partner) throws IOException {
         crashes.put(state.of(VICTIM).shape(), new Crash("kill after " + after, state));
         for (DiskImage image : disk.afterPowerLoss()) {
             crashes.put(image.shape(), new Crash("power loss after " + after, state.with(VICTIM, image)));
+            powerLosses.put(
+                    image.shape() + partner.shape(),
+                    new Crash(after, state.with(VICTIM, image).with(PARTNER, partner)));
         }
         disk.afterTornWrite().forEach((sectors, images) -> {
             for (DiskImage image : images) {

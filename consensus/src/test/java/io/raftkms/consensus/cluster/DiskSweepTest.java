@@ -30,7 +30,8 @@ class DiskSweepTest {
             "SNAPSHOT=CRASH torn write",
             "REPAIR=CRASH",
             "TRUNCATION=STALL fsync current/(.new-log-truncation #1|log_inprogress_N #1 RIVAL_STANDS)",
-            "INSTALLATION=FAILURE (rename sm-discarded|unlink current/log_N-N) #1$");
+            "INSTALLATION=FAILURE (rename sm-discarded|unlink current/log_N-N) #1$",
+            "REPLACEMENT=MAJORITY sample");
 
     @Test
     void memberRecoversFromAFaultAtAFileCall(@TempDir Path temporary) throws Exception {
@@ -63,7 +64,9 @@ class DiskSweepTest {
         if (!chosen.equals("all")) {
             return List.of(chosen.split(";"));
         }
-        return Stream.of(SweptEvent.values()).map(event -> event + "=").toList();
+        return Stream.concat(Stream.of(SweptEvent.values()), Stream.of(SweptChange.values()))
+                .map(event -> event + "=")
+                .toList();
     }
 
     private static Path compileLibrary(Path directory) throws IOException, InterruptedException {

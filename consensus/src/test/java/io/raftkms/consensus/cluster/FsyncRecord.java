@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -30,6 +32,7 @@ final class FsyncRecord implements AutoCloseable {
     final PosixDisk disk;
     private final Set<LogPosition> entries = new HashSet<>();
     private final Set<LogPosition> everFsynced = new HashSet<>();
+    private final NavigableMap<LogPosition, LogEntryProto> configurations = new TreeMap<>();
     private long snapshot;
     private long term;
 
@@ -54,12 +57,18 @@ final class FsyncRecord implements AutoCloseable {
         return has(entry) || everFsynced.contains(entry);
     }
 
+    /** The configuration entries in the fsynced segments. */
+    NavigableMap<LogPosition, LogEntryProto> configurations() {
+        return configurations;
+    }
+
     long term() {
         return term;
     }
 
     private void read() throws IOException {
         entries.clear();
+        configurations.clear();
         snapshot = -1;
         term = 0;
         for (Map.Entry<String, byte[]> file : disk.fsynced().files().entrySet()) {
@@ -90,7 +99,11 @@ final class FsyncRecord implements AutoCloseable {
             LogEntryProto entry = LogEntryProto.parseFrom(records.readRawBytes(length));
             records.skipRawBytes(CHECKSUM_BYTES);
             if (entry.getIndex() <= lastIndex) {
-                entries.add(new LogPosition(entry.getTerm(), entry.getIndex()));
+                LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
+                entries.add(position);
+                if (entry.hasConfigurationEntry()) {
+                    configurations.put(position, entry);
+                }
             }
         }
     }

@@ -72,6 +72,7 @@ final class StallTrial {
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final AtomicBoolean losesVote = new AtomicBoolean();
     private final List<State> crashes = new ArrayList<>();
+    private final List<State> powerLosses;
     private volatile boolean reached;
     private volatile boolean over;
 
@@ -80,7 +81,9 @@ final class StallTrial {
             Run run,
             DurabilityRules rules,
             Predicate<DiskSteps.Call> isStalled,
-            Consumer<String> count) {
+            Consumer<String> count,
+            List<State> powerLosses) {
+        this.powerLosses = powerLosses;
         this.cluster = cluster;
         this.run = run;
         this.rules = rules;
@@ -93,6 +96,7 @@ final class StallTrial {
      * @param candidate the first leader
      * @param isStalled sees every file call, and is true for one
      * @param count is told what the trial has reached
+     * @param powerLosses receives what a power loss of all members in the stall would leave
      * @return whether the call occurred
      */
     static boolean run(
@@ -101,10 +105,11 @@ final class StallTrial {
             String candidate,
             Predicate<DiskSteps.Call> isStalled,
             Election election,
-            Consumer<String> count)
+            Consumer<String> count,
+            List<State> powerLosses)
             throws IOException, MemberFaultException {
         try (DurabilityRules rules = new DurabilityRules(run, MEMBERS)) {
-            StallTrial trial = new StallTrial(cluster, run, rules, isStalled, count);
+            StallTrial trial = new StallTrial(cluster, run, rules, isStalled, count, powerLosses);
             try {
                 trial.run(candidate, election);
                 return trial.reached;
@@ -274,7 +279,12 @@ final class StallTrial {
     /** The victim must keep every entry that it has applied. */
     private void addCrashes() throws IOException {
         synchronized (run) {
-            State killed = new State(run.state().images(), rules.lastApplied(VICTIM));
+            State killed = run.state().withCommitted(rules.lastApplied(VICTIM));
+            State lost = killed;
+            for (String name : MEMBERS) {
+                lost = lost.with(name, rules.of(name).disk.fsynced());
+            }
+            powerLosses.add(lost);
             crashes.add(killed);
             for (DiskImage image : rules.of(VICTIM).disk.afterPowerLoss()) {
                 crashes.add(killed.with(VICTIM, image));

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -49,14 +50,20 @@ final class SweptCluster {
     static final String PARTNER = "frankfurt";
 
     static final String THIRD = "paris";
+    /** The members that can join the cluster, in this order. */
+    static final String FOURTH = "dublin";
+
+    static final String FIFTH = "zurich";
+    static final List<String> FOUNDERS = List.of(VICTIM, PARTNER, THIRD);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /**
      * The data directories at one instant.
      *
      * @param committed the index of the last entry that was reported as committed
+     * @param asked the highest height for which a signature was requested
      */
-    record State(Map<String, DiskImage> images, long committed) {
+    record State(Map<String, DiskImage> images, long committed, long asked) {
         DiskImage of(String member) {
             return Objects.requireNonNull(images.get(member));
         }
@@ -64,7 +71,11 @@ final class SweptCluster {
         State with(String member, DiskImage image) {
             Map<String, DiskImage> changed = new HashMap<>(images);
             changed.put(member, image);
-            return new State(changed, committed);
+            return new State(changed, committed, asked);
+        }
+
+        State withCommitted(long index) {
+            return new State(images, index, asked);
         }
     }
 
@@ -85,9 +96,14 @@ final class SweptCluster {
     }
 
     private final Path directory;
+    /** Limits how many {@link SweptHosts} run side by side, so that their elections do not starve. */
+    final Semaphore hostPermits = new Semaphore(4, true);
+
     private final Path unwatched;
     private final DiskSteps steps;
     private final List<MemberSettings.Member> members = new ArrayList<>();
+    private final List<MemberId> ids = new ArrayList<>();
+    private final Map<String, DiskImage> created = new HashMap<>();
     private final Map<MemberId, MemberSettings.Tls> certificates = new HashMap<>();
 
     /** @param watched the directory below which the fault library reports each call */
@@ -96,24 +112,39 @@ final class SweptCluster {
         unwatched = Files.createDirectories(watched.resolveSibling("unwatched"));
         this.steps = steps;
         TestAuthority authority = new TestAuthority("test CA");
-        for (String name : List.of(VICTIM, PARTNER, THIRD)) {
-            List<Integer> ports = FreePorts.take(2);
-            MemberId id = new MemberId(name, String.format("%016x", members.size() + 1));
-            members.add(new MemberSettings.Member(id, "127.0.0.1", ports.get(0), ports.get(1), false));
+        for (String name : List.of(VICTIM, PARTNER, THIRD, FOURTH, FIFTH)) {
+            MemberId id = new MemberId(name, String.format("%016x", ids.size() + 1));
+            ids.add(id);
+            DataDirectory data = new DataDirectory(directory.resolve(name));
+            data.create();
+            new Identity(RaftCluster.CLUSTER_ID, id, !FOUNDERS.contains(name)).create(data);
+            created.put(name, DiskImage.of(data.root()));
             certificates.put(id, authority.issue(directory.resolve("tls-" + name), id, RaftCluster.CLUSTER_ID));
         }
+        members.addAll(newAddresses(FOUNDERS.size()));
+    }
+
+    /** The first members, on ports that no other run uses. */
+    List<MemberSettings.Member> newAddresses(int count) {
+        return ids.stream()
+                .limit(count)
+                .map(id -> new MemberSettings.Member(id, "127.0.0.1", FreePorts.take(), FreePorts.take()))
+                .toList();
+    }
+
+    /** The data directories before the first start. */
+    State created() {
+        return new State(Map.copyOf(created), -1, 1);
+    }
+
+    /** Creates a directory whose file calls are not reported. */
+    Path newUnwatchedDirectory() throws IOException {
+        return Files.createTempDirectory(unwatched, "homes");
     }
 
     /** Forms the cluster, and enrolls a key. */
     State form() throws IOException, MemberFaultException {
-        Map<String, DiskImage> images = new HashMap<>();
-        for (MemberSettings.Member member : members) {
-            DataDirectory data = new DataDirectory(directory.resolve(member.id().name()));
-            data.create();
-            new Identity(RaftCluster.CLUSTER_ID, member.id(), false).create(data);
-            images.put(member.id().name(), DiskImage.of(data.root()));
-        }
-        try (Run run = restore(new State(images, -1), SweptEvent.VOTE.tuning(), VICTIM, PARTNER, THIRD)) {
+        try (Run run = restore(created(), SweptEvent.VOTE.tuning(), VICTIM, PARTNER, THIRD)) {
             run.startComplete();
             run.commit(new Command.Enrol(RaftCluster.KEY, new Enrolment.NewChain(1)));
             return run.state();
@@ -124,12 +155,9 @@ final class SweptCluster {
         return settings(name, home, members);
     }
 
-    private MemberSettings settings(String name, Path home, List<MemberSettings.Member> addresses) {
-        MemberId id = members.stream()
-                .map(MemberSettings.Member::id)
-                .filter(one -> one.name().equals(name))
-                .findAny()
-                .orElseThrow();
+    MemberSettings settings(String name, Path home, List<MemberSettings.Member> addresses) {
+        MemberId id =
+                ids.stream().filter(one -> one.name().equals(name)).findAny().orElseThrow();
         return new MemberSettings(
                 RaftCluster.CLUSTER_ID,
                 id,
@@ -138,7 +166,19 @@ final class SweptCluster {
                 home,
                 certificates.get(id),
                 MemberSettings.Timeouts.REGION,
-                false);
+                /* allowEven= */ true);
+    }
+
+    static RatisClusterMember.Options options(RatisTuning tuning, AppliedObserver observer) {
+        return new RatisClusterMember.Options(
+                Clock.systemUTC(),
+                System::nanoTime,
+                new SecureRandom(),
+                PATIENCE,
+                Duration.ofSeconds(2),
+                tuning,
+                observer,
+                /* oldestVersion= */ 1);
     }
 
     /**
@@ -147,17 +187,22 @@ final class SweptCluster {
      * @return the layout of the files that Ratis would get: their names without numbers, and how they fit together
      */
     String check(State state) throws IOException, MemberFaultException {
-        Path home = Files.createTempDirectory(unwatched, "checked").resolve(VICTIM);
-        state.of(VICTIM).writeTo(home);
+        return check(VICTIM, state.of(VICTIM), state.committed());
+    }
+
+    /** Like {@link #check(State)}, for any founder. */
+    String check(String name, DiskImage image, long committed) throws IOException, MemberFaultException {
+        Path home = newUnwatchedDirectory().resolve(name);
+        image.writeTo(home);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         LogScan scan;
-        try (MemberStore store = PortlessMember.open(settings(VICTIM, home), timer, new RecordedFailStop())) {
+        try (MemberStore store = PortlessMember.open(settings(name, home), timer, new RecordedFailStop())) {
             scan = store.raftData();
             store.dropTornTail();
         } finally {
             timer.shutdownNow();
         }
-        assertThat(scan.highestIndex()).as("the last entry").isGreaterThanOrEqualTo(state.committed());
+        assertThat(scan.highestIndex()).as("the last entry").isGreaterThanOrEqualTo(committed);
         return DiskImage.of(home).layout()
                 + (scan.end().equals(scan.snapshot()) ? ", ends with the snapshot" : "")
                 + (scan.voteTerm() > scan.end().orElseThrow().term() ? ", in an election" : "");
@@ -227,9 +272,7 @@ final class SweptCluster {
         /** Starts complete members at new addresses, beside other runs. Only the candidate stands for election. */
         void startOnOwnPorts(String candidate, Function<String, AppliedObserver> observers)
                 throws MemberFaultException {
-            List<MemberSettings.Member> moved = members.stream()
-                    .map(one -> new MemberSettings.Member(one.id(), one.host(), FreePorts.take(), FreePorts.take()))
-                    .toList();
+            List<MemberSettings.Member> moved = newAddresses(FOUNDERS.size());
             for (String name : names) {
                 startComplete(name, moved, observers.apply(name));
                 member(name).stand(name.equals(candidate));
@@ -238,15 +281,7 @@ final class SweptCluster {
 
         private void startComplete(String name, List<MemberSettings.Member> addresses, AppliedObserver observer)
                 throws MemberFaultException {
-            RatisClusterMember.Options options = new RatisClusterMember.Options(
-                    Clock.systemUTC(),
-                    System::nanoTime,
-                    new SecureRandom(),
-                    PATIENCE,
-                    Duration.ofSeconds(2),
-                    tuning,
-                    observer,
-                    /* oldestVersion= */ 1);
+            RatisClusterMember.Options options = options(tuning, observer);
             running.put(
                     name,
                     new SweptMember.Complete(RatisClusterMember.start(
@@ -274,7 +309,7 @@ final class SweptCluster {
          */
         synchronized State state() {
             requireNoExit();
-            State state = new State(initial.images(), committed);
+            State state = new State(initial.images(), committed, Math.max(initial.asked(), height.get()));
             for (String name : names) {
                 state = state.with(name, DiskImage.of(home(name)));
             }

@@ -113,7 +113,7 @@ enum SweptEvent {
             while (snapshots && run.member(PARTNER).log().getStartIndex() <= state.committed() + 2) {
                 run.commitVotes(1);
             }
-            return new State(run.state().images(), state.committed());
+            return run.state().withCommitted(state.committed());
         }
     }
 
