@@ -3,12 +3,16 @@ package io.raftkms.consensus.cluster;
 import static io.raftkms.consensus.cluster.RaftCluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,8 +39,8 @@ class RestoredLogTest {
             MemberSettings.Member added = cluster.joiner("d", false);
             cluster.start(added.id());
             patiently().until(() -> cluster.member(added.id()).raft().isPresent());
-            cluster.change(new GroupChange.Add(added, _ -> Optional.empty()));
-            cluster.change(new GroupChange.Remove(removed));
+            change(cluster, new GroupChange.Add(added, _ -> Optional.empty()), ids -> ids.contains(added.id()));
+            change(cluster, new GroupChange.Remove(removed), ids -> !ids.contains(removed));
             cluster.stopAll();
 
             Copies.empty(home);
@@ -50,5 +54,13 @@ class RestoredLogTest {
                     .untilAsserted(() ->
                             assertThat(cluster.member(restored).waitingFor()).isPresent());
         }
+    }
+
+    /** With one member stopped, a busy machine can depose the leader during the change, whose outcome is then unknown. */
+    private static void change(RaftCluster cluster, GroupChange change, Predicate<Set<MemberId>> done) {
+        patiently().ignoreExceptionsInstanceOf(CompletionException.class).until(() -> {
+            GroupConfiguration now = cluster.leader().group();
+            return done.test(now.ids()) ? now.settled() : cluster.change(change).settled();
+        });
     }
 }

@@ -11,6 +11,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -48,6 +49,7 @@ class FollowerAppenderTest {
             }
             return switch (returned.getSimpleName()) {
                 case "RaftProperties" -> new RaftProperties();
+                case "RaftPeerId" -> RaftPeerId.valueOf("b#000000000000000b");
                 case "boolean" -> false;
                 case "int" -> 0;
                 case "long" -> 0L;
