@@ -43,7 +43,8 @@ public final class ChangedBuild {
         if (directory.toAbsolutePath().normalize().startsWith(program.home())) {
             throw new IllegalArgumentException("a changed build does not belong into the project: " + directory);
         }
-        List<String> command = new ArrayList<>(List.of("--release", "17", "-proc:none", "-implicit:none"));
+        List<String> command = new ArrayList<>(
+                List.of("--release", String.valueOf(Runtime.version().feature()), "-proc:none", "-implicit:none"));
         Path classes = Files.createDirectories(directory.resolve("classes"));
         String jars = program.jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         command.addAll(List.of("-cp", jars, "-d", classes.toString()));

@@ -49,7 +49,7 @@ final class LivenessVariants {
                         "!configured.isEmpty()"),
                 new Edit(
                         CONSENSUS + "hello/MissedGroup.java",
-                        "newest.committed() || !newest.changing()",
+                        "newest.committed() || !newest.changing() || isCompletedElsewhere(newest)",
                         "newest.settled()"));
     }
 

@@ -42,6 +42,7 @@ final class MemberHello implements DiskFacts {
     private final Executor thread;
     private final OwnFacts self;
     private final PeerEvidence evidence;
+    private final MissedGroup missedGroup;
     private final HelloAnswers answers;
     private volatile HelloExchange exchange;
 
@@ -68,16 +69,12 @@ final class MemberHello implements DiskFacts {
                 new DurableState(store.raftData().voteTerm(), store.raftData().end());
         this.self = new OwnFacts(store.identity(), store.run(), peers, begun);
         this.evidence = new PeerEvidence(peers, nanoTime);
+        this.missedGroup = new MissedGroup(store.run().member(), self::logEnd, evidence, newest -> {
+            missed.accept(newest);
+            countBy(newest);
+        });
         this.answers = new HelloAnswers(
-                self,
-                peers,
-                evidence,
-                group,
-                (to, request) -> call(to, request, WHO_IS_THERE),
-                new MissedGroup(store.run().member(), self::logEnd, evidence, newest -> {
-                    missed.accept(newest);
-                    countBy(newest);
-                }));
+                self, peers, evidence, group, (to, request) -> call(to, request, WHO_IS_THERE), missedGroup);
     }
 
     /** The members that answer this member's calls but cannot call it themselves. */
@@ -101,6 +98,7 @@ final class MemberHello implements DiskFacts {
                 self,
                 peers,
                 evidence,
+                missedGroup,
                 stored.group(),
                 stored.oldVoterIds(),
                 layout.configured().ids(),

@@ -44,6 +44,7 @@ public final class HelloExchange implements AutoCloseable {
     private final Supplier<HelloFacts> self;
     private final PeersStore peers;
     private final PeerEvidence evidence;
+    private final MissedGroup missedGroup;
     private final HelloCalls calls;
     private final HelloOutcome outcome;
     private final ScheduledExecutorService timer;
@@ -86,6 +87,7 @@ public final class HelloExchange implements AutoCloseable {
             Supplier<HelloFacts> self,
             PeersStore peers,
             PeerEvidence evidence,
+            MissedGroup missedGroup,
             GroupConfiguration group,
             Set<MemberId> oldVoters,
             Set<MemberId> configured,
@@ -97,6 +99,7 @@ public final class HelloExchange implements AutoCloseable {
         this.self = self;
         this.peers = peers;
         this.evidence = evidence;
+        this.missedGroup = missedGroup;
         this.calls = calls;
         this.outcome = outcome;
         this.timer = timer;
@@ -242,7 +245,7 @@ public final class HelloExchange implements AutoCloseable {
         doubts.remove(other);
         answers.put(other, reply);
         GroupConfiguration newest = group;
-        if (MissedGroup.isReported(newest, facts)) {
+        if (missedGroup.isReported(newest, facts)) {
             calls.hello(other, HelloMessages.encode(new HelloCall.MissedMembership(newest)));
         }
         return Optional.empty();

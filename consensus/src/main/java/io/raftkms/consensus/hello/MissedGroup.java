@@ -56,11 +56,18 @@ public final class MissedGroup {
 
     /**
      * Whether a member reports its newest membership to another member. A restarted member cannot tell which entries are
-     * committed. However, a leader writes the second entry of a change only after the first one is committed.
+     * committed. However, a leader writes the second entry of a change only after the first one is committed. That entry
+     * may be in this member's log, or in a report that this member has received.
      */
-    static boolean isReported(GroupConfiguration newest, HelloFacts to) {
-        boolean decided = newest.committed() || !newest.changing();
+    boolean isReported(GroupConfiguration newest, HelloFacts to) {
+        boolean decided = newest.committed() || !newest.changing() || isCompletedElsewhere(newest);
         return decided && newest.ids().contains(to.member()) && lacks(to.now().end(), newest);
+    }
+
+    private synchronized boolean isCompletedElsewhere(GroupConfiguration change) {
+        return named.values().stream()
+                .anyMatch(reported ->
+                        reported.index() > change.index() && reported.voters().equals(change.voters()));
     }
 
     /** Whether a log ends before the entry of this membership. */

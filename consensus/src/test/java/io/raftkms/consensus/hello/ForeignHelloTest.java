@@ -63,6 +63,7 @@ class ForeignHelloTest {
                 facts("cluster-1", A, own),
                 own,
                 new PeerEvidence(own, System::nanoTime),
+                new MissedGroup(A, Optional::empty, evidence, group -> {}),
                 GroupConfiguration.configured(Stream.of(A, B)
                         .map(id -> new MemberSettings.Member(id, id.name(), 26670, 26671))
                         .toList()),

@@ -116,14 +116,26 @@ class MissedGroupTest {
         List<MemberSettings.Member> members = group(20, A, B, D).members();
         HelloFacts behind = facts(B, 10);
 
-        assertThat(MissedGroup.isReported(new GroupConfiguration(20, false, false, members), behind))
+        assertThat(missed.isReported(new GroupConfiguration(20, false, false, members), behind))
                 .isTrue();
-        assertThat(MissedGroup.isReported(new GroupConfiguration(20, true, true, members), behind))
+        assertThat(missed.isReported(new GroupConfiguration(20, true, true, members), behind))
                 .isTrue();
-        assertThat(MissedGroup.isReported(new GroupConfiguration(20, false, true, members), behind))
+        assertThat(missed.isReported(new GroupConfiguration(20, false, true, members), behind))
                 .isFalse();
-        assertThat(MissedGroup.isReported(group(20, A, B, D), facts(B, 20))).isFalse();
-        assertThat(MissedGroup.isReported(group(20, A, B, D), facts(C, 10))).isFalse();
+        assertThat(missed.isReported(group(20, A, B, D), facts(B, 20))).isFalse();
+        assertThat(missed.isReported(group(20, A, B, D), facts(C, 10))).isFalse();
+    }
+
+    @Test
+    void reportsTheBeginningOfAChangeOnceAnotherMemberHasReportedItsEnd() {
+        GroupConfiguration begun =
+                new GroupConfiguration(10, false, true, group(10, A, B, C, D).members());
+        accept(D);
+        assertThat(missed.isReported(begun, facts(C, 9))).isFalse();
+
+        missed.received(D, group(11, A, B, C, D));
+
+        assertThat(missed.isReported(begun, facts(C, 9))).isTrue();
     }
 
     private void accept(MemberId... members) {
