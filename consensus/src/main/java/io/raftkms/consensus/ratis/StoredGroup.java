@@ -21,6 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * <table>
  *   <caption>The newest configuration entry in Raft's files</caption>
  *   <tr><th>entry<th>members<th>the hello needs a majority of
+ *   <tr><td>any entry, if only one member is configured<td>that member<td>nobody else
  *   <tr><td>there is none, or it does not name this member, which is joining or being removed<td>the configured
  *       members<td>the configured voters
  *   <tr><td>the configuration is newer, as beside a restored log: it has a voter that this member has never known, or

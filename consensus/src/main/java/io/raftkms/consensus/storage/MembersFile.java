@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The membership that a member saved for its next start, in {@code members.json}, because it differed from
- * raftkms.toml. Commands read it while the member is stopped, and the next start takes addresses from it. It can lag
- * behind the log, so it never decides a majority.
+ * raftkms.toml. Commands read it while the member is stopped, and the next start takes it for the configured members.
+ * It can lag behind the log, so {@code StoredGroup} decides which of the two counts.
  *
  * @param configured the members in raftkms.toml when this was saved. If raftkms.toml now lists different members, it
  *     has been edited, and the saved membership is ignored
