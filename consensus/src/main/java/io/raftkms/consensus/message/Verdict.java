@@ -4,8 +4,8 @@ package io.raftkms.consensus.message;
 public enum Verdict {
     /** Every chain that should sign does, and nothing needs attention. */
     OK,
-    /** Something needs attention, but no vote is lost unless an operator has stopped its chain. */
+    /** Something needs attention, but stake is not being lost. */
     DEGRADED,
-    /** The cluster has no leader, or votes of a chain are lost or may be, as in an unfinished recovery. */
+    /** Stake is being lost, or soon will be. */
     DOWN
 }

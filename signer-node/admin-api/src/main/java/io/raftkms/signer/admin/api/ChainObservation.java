@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param keys the enrolled keys that are not sealed
  * @param otherChain a node that reports another chain id, if that is part of the trouble
  * @param recent null before a commit was read
- * @param slashing of those keys whose record in x/slashing is known and current
+ * @param slashing of those keys whose record in x/slashing is known, and was current at the block {@code height}
+ * @param upgrade the last one that the chain has scheduled, also after its height
  */
 public record ChainObservation(
         String chainId,
@@ -35,7 +36,8 @@ public record ChainObservation(
         @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain,
         NodeFacts nodes,
         @JsonInclude(JsonInclude.Include.NON_NULL) Tally recent,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<JailDistance> slashing) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<JailDistance> slashing,
+        @JsonInclude(JsonInclude.Include.NON_NULL) ChainUpgrade upgrade) {
     /** How many of the last {@code checked} blocks lack the validator's vote, whichever leader has read them. */
     public record Tally(long missed, long checked) {}
 
@@ -68,6 +70,7 @@ public record ChainObservation(
                 otherChain,
                 nodes,
                 null,
+                null,
                 null);
     }
 
@@ -80,15 +83,20 @@ public record ChainObservation(
         long missed = Collections.frequency(marks, BlockMark.MISSED);
         Tally tally = new Tally(
                 missed, missed + marks.stream().filter(BlockMark::hasVote).count());
-        return with(tally, slashing);
+        return with(tally, slashing, upgrade);
     }
 
     /** The same observation, with these distances to jail. */
     public ChainObservation with(List<JailDistance> distances) {
-        return with(recent, distances);
+        return with(recent, distances, upgrade);
     }
 
-    private ChainObservation with(Tally tally, List<JailDistance> distances) {
+    /** The same observation, with this upgrade. */
+    public ChainObservation with(ChainUpgrade scheduled) {
+        return with(recent, slashing, scheduled);
+    }
+
+    private ChainObservation with(Tally tally, List<JailDistance> distances, ChainUpgrade scheduled) {
         return new ChainObservation(
                 chainId,
                 height,
@@ -101,7 +109,8 @@ public record ChainObservation(
                 otherChain,
                 nodes,
                 tally,
-                distances);
+                distances,
+                scheduled);
     }
 
     /** For a chain of whose nodes nothing else is known. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Assessment {
-    /** Chains that lose votes are ordered by their time to jail. Without one, getting no vote at all comes before late votes. */
+    /** Chains that lose votes, and then those at risk, are ordered by their time to jail. Without one, getting no vote at all comes before late votes. */
     static final Comparator<ChainStatus> MOST_URGENT = Comparator.comparing((ChainStatus chain) -> !chain.losesVotes())
             .thenComparingLong(Assessment::millisToJail)
             .thenComparing(chain -> chain.losesVotes() && chain.missesBlocks());
@@ -49,7 +49,7 @@ public final class Assessment {
 
     private static long millisToJail(ChainStatus chain) {
         return Optional.ofNullable(chain.slashing())
-                .filter(any -> chain.losesVotes())
+                .filter(_ -> chain.losesVotes() || chain.atRisk())
                 .map(JailDistance::jailInMs)
                 .orElse(Long.MAX_VALUE);
     }
@@ -88,7 +88,7 @@ public final class Assessment {
         return chains.get(() -> judges().stream()
                 .filter(judge -> !isMistyped(judge.evidence()))
                 .map(ChainJudge::status)
-                .sorted(MOST_URGENT.thenComparing(ChainStatus::chainState))
+                .sorted(MOST_URGENT.thenComparing(chain -> !chain.atRisk()).thenComparing(ChainStatus::chainState))
                 .toList());
     }
 

@@ -1,5 +1,7 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.signer.admin.api.Standing;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.raftkms.consensus.message.Remedy;
@@ -253,15 +255,47 @@ record ChainEvidence(
 
     /** The chain's own count for a key; empty if the node that is read may be stuck, because its count is old then. */
     Optional<JailDistance> jail(KeyObservation key) {
-        return observed.filter(any -> seesNewestBlock()).stream()
-                .flatMap(chain -> chain.slashing().stream())
-                .filter(distance -> distance.address().equals(key.address()))
+        return lastCounts()
+                .filter(distance -> seesNewestBlock() && distance.address().equals(key.address()))
                 .findFirst();
     }
 
-    /** Of the key in use that is nearest to jail. */
+    /** Of the key in use that is worst off. It is an estimate while RPC shows no new block. */
     Optional<JailDistance> jail() {
-        return observedKeys().stream().flatMap(key -> jail(key).stream()).min(JailDistance.NEAREST_FIRST);
+        boolean current = rpcTrouble().isEmpty() && seesNewestBlock();
+        return lastCounts()
+                .filter(distance -> inUse().stream().anyMatch(key -> key.address().equals(distance.address())))
+                .map(distance -> current ? distance : distance.afterMissing(unseenMisses(), nodes().blockMillis()))
+                .min(Comparator.comparing((JailDistance distance) ->
+                                !distance.is(Standing.TOMBSTONED) && !distance.is(Standing.JAILED))
+                        .thenComparing(JailDistance.NEAREST_FIRST));
+    }
+
+    private Stream<JailDistance> lastCounts() {
+        return observed.stream().flatMap(chain -> chain.slashing().stream());
+    }
+
+    /** How many blocks the chain makes at its usual pace in the time without a new block and without a signature. */
+    private long unseenMisses() {
+        long unseenMs = observed.map(ChainObservation::blockAgeMillis).orElse(0L);
+        long blockMillis = nodes().blockMillis();
+        return blockMillis == 0 || (signs() && keepsPace())
+                ? 0
+                : Math.min(unseenMs, lastSignedMs().orElse(unseenMs)) / blockMillis;
+    }
+
+    /** The upgrade that the chain has not reached yet. */
+    Optional<ChainUpgrade> nextUpgrade() {
+        return observed.filter(seen -> seen.upgrade() != null && seen.height() < seen.upgrade().height())
+                .map(ChainObservation::upgrade);
+    }
+
+    /** The upgrade at whose height the nodes have asked for their last vote. */
+    Optional<ChainUpgrade> stoppedAtUpgrade() {
+        return observed.map(ChainObservation::upgrade)
+                .filter(upgrade -> !keepsPace() || !nodeAsks() || haltedAt().isPresent())
+                .filter(upgrade -> inUse().stream()
+                        .anyMatch(key -> Math.abs(key.mark().height() - upgrade.height()) <= 1));
     }
 
     /** Why the leader cannot read the chain; empty if it can, and for a chain without RPC. */

@@ -15,7 +15,6 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.admin.api.RemedyReport;
-import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
@@ -75,6 +74,7 @@ final class ChainJudge {
     /** Present while the chain seems halted at a height at which the cluster has signed a vote. */
     private final Optional<HeldVote> vote;
 
+    private final Once<Optional<ChainTrouble>> firstTrouble = new Once<>();
     private final Once<ChainStatus> status = new Once<>();
     private final Once<List<StandbyNodes.Unfit>> unfit = new Once<>();
 
@@ -142,12 +142,12 @@ final class ChainJudge {
 
     private ChainStatus judge() {
         Optional<ChainTrouble> trouble = trouble();
-        Optional<Problem> why = trouble.map(found -> report.complete(withJail(found.why())));
+        Optional<Problem> why = trouble.map(found -> report.complete(withJail(found)));
         Optional<Tally> commits = tally();
         ChainState state = trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING);
         String reason =
                 trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null);
-        boolean waits = why.map(this::losesNoVote).orElseGet(chain::isIdle);
+        boolean waits = waits();
         Optional<String> nilVotes =
                 ofLeader(ProblemKind.NIL_VOTES).map(ProblemReport::code).findFirst();
         return new ChainStatus(
@@ -182,20 +182,46 @@ final class ChainJudge {
                         .orElse(null),
                 why.map(found -> found.code().word()).or(() -> nilVotes).orElse(null),
                 waits,
-                verdict(state, reason, waits) == Verdict.DOWN
-                        && !why.map(misses::votesAgain).orElse(false),
+                trouble.filter(found -> !waits && !misses.votesAgain(found.why()))
+                        .flatMap(found -> Concerns.ofTrouble(chain, found, false))
+                        .filter(own -> own.severity() == Verdict.DOWN)
+                        .isPresent(),
                 misses.measured().map(Miss::cause).orElse(null),
                 chain.observed()
                         .filter(seen -> seen.trouble() == null)
                         .map(ChainObservation::height)
                         .orElse(null),
-                chain.jail().orElse(null));
+                chain.jail().orElse(null),
+                jailTroubles().flatMap(jail -> jail.concern(false)).isPresent()
+                        || commits.filter(MissTroubles::isHigh).isPresent(),
+                chain.nextUpgrade().orElse(null));
     }
 
-    private Problem withJail(Problem why) {
-        return chain.jail()
-                .filter(jail -> jail.inSet() && (jail.missed() > 0 || !losesNoVote(why)))
-                .map(jail -> why.and("; " + jail.sentence(), why.advice()))
+    private boolean waits() {
+        return trouble().map(found -> losesNoVote(found.why())).orElseGet(chain::isIdle);
+    }
+
+    /** How bad the chain's problem is; empty if nothing is wrong with it. */
+    Optional<Concern> concern() {
+        if (status().chainState() == ChainState.PREPARED) {
+            return keys.defined().ofPrepared().map(_ -> Concern.ATTENTION);
+        }
+        return Concerns.ofChain(chain, trouble(), waits());
+    }
+
+    Optional<JailTroubles> jailTroubles() {
+        return chain.jail().map(jail -> new JailTroubles(chain.id(), jail));
+    }
+
+    /** The problem of a validator outside the set says why already. */
+    private Problem withJail(ChainTrouble trouble) {
+        Problem why = trouble.why();
+        return jailTroubles()
+                .filter(_ -> trouble.state().expected())
+                .filter(found -> found.jail().inSet()
+                        ? found.jail().missed() > 0 || !losesNoVote(why)
+                        : trouble.state() != ChainState.NOT_IN_VALIDATOR_SET)
+                .map(found -> found.addTo(why))
                 .orElse(why);
     }
 
@@ -208,32 +234,6 @@ final class ChainJudge {
                         .map(ChainObservation::recent)
                         .filter(all -> all.checked() >= key.blocksSeen())
                         .orElseGet(() -> new Tally(key.missed(), key.blocksSeen())));
-    }
-
-    /** {@code OK} is a claim, so a new state does not compile without a decision here. */
-    Verdict verdict(ChainState state, String reason, boolean waits) {
-        List<KeyReport> own = chain.unsealed();
-        boolean byOperator = own.stream().allMatch(key -> key.secondSigner() == null && key.recovering() == null);
-        return switch (state) {
-            // With a sealed key, the validator is no longer this cluster's.
-            case SIGNING, MOVED_OUT -> Verdict.OK;
-            case PREPARED -> keys.defined().ofPrepared().isEmpty() ? Verdict.OK : Verdict.DEGRADED;
-            case NOT_CONFIGURED -> Verdict.DEGRADED;
-            case PAUSED -> byOperator ? Verdict.DEGRADED : Verdict.DOWN;
-            case REFUSED -> ReasonCode.ABOVE_MAX_HEIGHT.word().equals(reason) ? Verdict.DEGRADED : Verdict.DOWN;
-            // A member that is cut off sees no signature for a chain that is paused or prepared, and should see none.
-            case NO_LEADER ->
-                byOperator && own.stream().allMatch(KeyTroubles::isPausedNow) ? Verdict.DEGRADED : Verdict.DOWN;
-            case NETWORK_MISMATCH,
-                    UNANSWERED,
-                    KEY_UNUSABLE,
-                    MARK_UNCONFIRMED,
-                    NOT_IN_VALIDATOR_SET,
-                    MISSING_FROM_COMMITS,
-                    WAITING_FOR_NODE,
-                    HALTED,
-                    NOT_ENROLLED -> waits ? Verdict.DEGRADED : Verdict.DOWN;
-        };
     }
 
     /** One key outside the set says nothing about the votes of another. */
@@ -272,7 +272,7 @@ final class ChainJudge {
     }
 
     private Optional<ChainTrouble> trouble() {
-        return keys.retired().or(() -> report.isLed() ? withLeader() : withoutLeader());
+        return firstTrouble.get(() -> keys.retired().or(() -> report.isLed() ? withLeader() : withoutLeader()));
     }
 
     /** This member's ledger is old. If it is only cut off, the links of the others still show what happens. */
@@ -297,7 +297,7 @@ final class ChainJudge {
                         || !refusal.reason().equals(Optional.of(ReasonCode.HEIGHT_REGRESSION)));
         return keys.find()
                 .or(() -> mismatch(request))
-                .or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain));
+                .or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain).map(nodes::withUpgrade));
     }
 
     /**
@@ -393,7 +393,7 @@ final class ChainJudge {
                     Optional<JailDistance> jail = chain.jail(key);
                     String headline = "the validator of " + chain.id() + " is "
                             + jail.map(JailDistance::sentence).orElse("not in the validator set (jailed or inactive)");
-                    Advice unjail = jail.map(this::wayBack).orElseGet(() -> wayBack(key));
+                    Advice unjail = jail.map(known -> new JailTroubles(chain.id(), known).wayBack()).orElseGet(() -> wayBack(key));
                     Problem why = first.map(ChainTrouble::why)
                             .map(also -> also.code()
                                     .because(
@@ -417,21 +417,6 @@ final class ChainJudge {
                             first.flatMap(ChainTrouble::reason),
                             nodes.orWrongKey(why));
                 });
-    }
-
-    private Advice wayBack(JailDistance jail) {
-        if (jail.is(Standing.TOMBSTONED)) {
-            return Advice.of(
-                    "its key has signed twice, and can never return. Find the second signer before you create another"
-                            + " validator; see docs/troubleshoot.md#another-signer-uses-the-key");
-        }
-        if (!jail.is(Standing.JAILED)) {
-            return Advice.of("it is not jailed, and needs more stake");
-        }
-        return jail.jailedUntil() == null
-                ? Advice.of("send its unjail transaction").then(Remedy.unjail(chain.id()))
-                : Advice.of("send its unjail transaction after that time")
-                        .then(Remedy.unjail(chain.id()).asOptional());
     }
 
     /** For a chain that does not say why the key is outside the set. */

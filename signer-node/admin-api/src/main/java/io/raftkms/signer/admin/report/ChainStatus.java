@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.message.Problem;
@@ -35,7 +36,9 @@ import java.util.Objects;
  * @param losesVotes whether the chain is {@code DOWN} for a fault that costs votes now, or may do so
  * @param missedCause the measured cause of most of the latest misses, while blocks are missed; else absent from the JSON
  * @param newestBlock the height of the newest block that RPC shows; absent from the JSON while RPC fails
- * @param slashing the distance to jail; absent from the JSON unless it is known and current
+ * @param slashing the distance to jail; absent from the JSON unless it is known
+ * @param atRisk whether the validator is jailed or near jail, or has missed a fifth of the checked blocks, even if it signs
+ * @param upgrade the chain's next one; absent from the JSON unless it is known
  */
 public record ChainStatus(
         String chainId,
@@ -61,7 +64,9 @@ public record ChainStatus(
         boolean losesVotes,
         @JsonInclude(JsonInclude.Include.NON_NULL) String missedCause,
         @JsonInclude(JsonInclude.Include.NON_NULL) Long newestBlock,
-        @JsonInclude(JsonInclude.Include.NON_NULL) JailDistance slashing) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) JailDistance slashing,
+        boolean atRisk,
+        @JsonInclude(JsonInclude.Include.NON_NULL) ChainUpgrade upgrade) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import java.time.Duration;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import java.time.Instant;
@@ -40,6 +41,14 @@ public final class ExpiredCertificates {
                         + String.join(", ", owners.stream().distinct().toList()),
                 "do not restart any member or relay before you renew the certificates; see"
                         + " docs/members.md#renew-the-certificates"));
+    }
+
+    /** By the clock of the member that was asked. */
+    static boolean anyExpiresWithinAWeek(ClusterReport report) {
+        return report.answering(report.self())
+                .map(self -> self.facts().timeMs())
+                .flatMap(time -> among(report.members(), Instant.ofEpochMilli(time).plus(Duration.ofDays(7))))
+                .isPresent();
     }
 
     private static boolean isPast(String time, Instant now) {

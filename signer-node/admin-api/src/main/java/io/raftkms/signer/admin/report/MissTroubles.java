@@ -72,6 +72,11 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
         return missesOften(key) ? key.blocksSeen() : key.missedInARow();
     }
 
+    /** Whether so many blocks are missing that the chain is marked, even if it signs again. */
+    static boolean isHigh(ChainObservation.Tally blocks) {
+        return blocks.checked() >= TELLING_BLOCKS && 100 * blocks.missed() >= MISSED_PERCENT * blocks.checked();
+    }
+
     private boolean missesOften(KeyObservation key) {
         return key.blocksSeen() >= TELLING_BLOCKS
                 && (100 * key.missed() >= MISSED_PERCENT * key.blocksSeen() || headsForJail(key))

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
     static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
 
-    static final String UNSTICK = "check the node's peers and its log, and then restart the node. If the log shows a"
+    static final String UNSTICK = "look in the node's log for an upgrade that it has missed. Otherwise check its peers,"
+            + " and then restart the node. If the log shows a"
             + " wrong app hash, install the right binary, and roll the node back or sync it again";
 
     private String nobody() {
@@ -230,7 +231,7 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
         Problem why = ChainState.WAITING_FOR_NODE.seen(
                 connected + "is not requesting votes",
                 "check catching_up in the node's /status, and compare the node's height with a block explorer."
-                        + " If the node is behind, check its peers and its log");
+                        + " If the node is behind, look in its log for a missed upgrade, and check its peers");
         if (chain.observed().map(ChainObservation::halted).isPresent()) {
             return waiting(why);
         }
@@ -256,6 +257,17 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
         return chain.inUse().stream()
                 .filter(key -> !asked && chain.mayBeWrong(key, report))
                 .findFirst();
+    }
+
+    /** Names an upgrade at which the nodes have stopped. The other advice stays, because it can protect a vote. */
+    ChainTrouble withUpgrade(ChainTrouble trouble) {
+        Problem why = trouble.why();
+        return chain.stoppedAtUpgrade()
+                .filter(_ -> trouble.state() == ChainState.WAITING_FOR_NODE || trouble.state() == ChainState.HALTED)
+                .map(upgrade -> trouble.with(why.with(Advice.of(
+                                "make sure that the node runs the binary of that upgrade. If it does: ", why.advice()))
+                        .after("the node of " + chain.id() + " has stopped at the " + upgrade.title() + "; ")))
+                .orElse(trouble);
     }
 
     /** Adds a wrong key to the causes of a node's silence, until the node asks for a vote. */

@@ -30,17 +30,18 @@ public record Overview(
         long unwatched,
         boolean catchingUp) {
     static Overview of(ClusterReport report) {
-        return CatchingUp.of(report).map(Overview::unjudged).orElseGet(() -> judged(report));
+        return CatchingUp.of(report).map(why -> unjudged(report, why)).orElseGet(() -> judged(report));
     }
 
-    private static Overview unjudged(Problem why) {
+    private static Overview unjudged(ClusterReport report, Problem why) {
+        Concern concern = report.leader() == null ? Concern.NO_LEADER : Concern.ATTENTION;
         return new Overview(
-                why.severity().name(),
-                why.severity() + ": " + why.cause(),
+                concern.severity().name(),
+                concern.severity() + ": " + why.cause(),
                 "it does not know yet which chains sign",
                 0,
                 0,
-                List.of(ProblemReport.of(why)),
+                List.of(ProblemReport.of(why, concern)),
                 0,
                 true);
     }

@@ -58,7 +58,15 @@ public enum ProblemKind implements ProblemCode {
     /** The leader reads fewer commits than the chain makes, because signing goes first. */
     COMMIT_CHECK_LAGS,
     BLOCKS_NOT_SEARCHED,
-    CONFIRMATION_BLOCKED;
+    CONFIRMATION_BLOCKED,
+    JAILED,
+    TOMBSTONED,
+    /** The chain will jail the validator, even if it signs. */
+    JAIL_AHEAD,
+    /** A quarter of the allowed misses is used up. */
+    LOW_ALLOWANCE,
+    /** A target of messages fails, or a member lacks one. */
+    NOTIFICATION;
 
     @Override
     public String word() {

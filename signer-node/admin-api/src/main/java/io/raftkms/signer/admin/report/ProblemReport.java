@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param remedies the steps of the advice, in order
  * @param code the {@link ProblemCode#word}
  * @param group equal for problems that differ only in their subject and details. A screen shows the first of each group
+ * @param concern the {@link Concern#word}, which decides the verdict
  */
 @NullMarked
 public record ProblemReport(
@@ -40,7 +41,8 @@ public record ProblemReport(
         List<RemedyReport> remedies,
         String code,
         Problem.Subject subject,
-        String group) {
+        String group,
+        String concern) {
     private static final Map<String, ProblemCode> CODES = Stream.<ProblemCode[]>of(
                     ChainState.values(), ProblemKind.values(), MessageCode.values())
             .flatMap(Arrays::stream)
@@ -50,10 +52,16 @@ public record ProblemReport(
     private static final Set<ProblemCode> NAME_THE_MEMBER =
             Set.of(ProblemKind.MEMBER_LACKS_KEY, ProblemKind.CHAIN_NOT_LOADED);
 
-    /** Detectors can share a code, so the advice tells their problems apart. Advice for a relay names its host. */
+    /** For a problem that does not keep a chain from signing. */
     public static ProblemReport of(Problem problem) {
+        return of(problem, Concerns.ofWarning(problem));
+    }
+
+    /** Detectors can share a code, so the advice tells their problems apart. Advice for a relay names its host. */
+    static ProblemReport of(Problem problem, Concern concern) {
         return of(
                 problem,
+                concern,
                 null,
                 null,
                 problem.subject().relay() == null ? problem.advice().words() : "");
@@ -64,10 +72,11 @@ public record ProblemReport(
      *
      * @param variant differs between problems that must not form a group despite equal codes and commands
      */
-    public static ProblemReport of(Problem problem, @Nullable String chainId, @Nullable String state, String variant) {
+    public static ProblemReport of(
+            Problem problem, Concern concern, @Nullable String chainId, @Nullable String state, String variant) {
         boolean namesMember = NAME_THE_MEMBER.contains(problem.code());
         int group = Objects.hash(
-                problem.severity().name(),
+                concern.word(),
                 state,
                 problem.code().word(),
                 namesMember ? problem.subject().member() : null,
@@ -77,7 +86,7 @@ public record ProblemReport(
                 ? message.toDo()
                 : "read the member's log (journalctl -u raftkms), and run: " + Remedy.named("doctor");
         return new ProblemReport(
-                problem.severity().name(),
+                concern.severity().name(),
                 chainId,
                 state,
                 namesMember ? null : problem.subject().member(),
@@ -86,7 +95,8 @@ public record ProblemReport(
                 RemedyReport.of(problem.advice()),
                 problem.code().word(),
                 problem.subject(),
-                Integer.toHexString(group));
+                Integer.toHexString(group),
+                concern.word());
     }
 
     /** Restores a problem from the fields of any report. Another release can send an unknown code, or none. */

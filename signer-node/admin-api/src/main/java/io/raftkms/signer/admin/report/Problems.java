@@ -15,9 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The one list of what is wrong in a report. A chain is listed unless {@link ChainJudge#verdict} says that it is fine. Every warning
- * counts as {@code DEGRADED}, and so does a member that is unhealthy, unreachable or drained. Without a leader that has
- * keys, the cluster is {@code DOWN}.
+ * The one list of what is wrong in a report. A chain is listed if it has a {@link ChainJudge#concern}. So is every
+ * warning, and a member that is unhealthy, unreachable or drained. The {@link Concern} of each decides its severity.
  *
  * <table>
  * <caption>Procedures that take several steps</caption>
@@ -57,7 +56,7 @@ final class Problems {
         causes.addAll(reported);
         chains.stream()
                 .filter(chain -> !chain.signs())
-                .forEach(chain -> causes.add(chain.why().as(verdict(chain))));
+                .forEach(chain -> causes.add(chain.why().as(judge(chain.chainId()).concern().map(Concern::severity).orElse(Verdict.OK))));
         chains.stream()
                 .map(ChainStatus::chainId)
                 .filter(id -> cluster.unfitStandbys(id) > 0)
@@ -67,7 +66,13 @@ final class Problems {
         boolean led = report.isLed()
                 || report.leading().filter(leader -> !leader.witness()).isPresent();
         Optional<Problem> fault = report.health().fault();
-        fault.ifPresent(why -> add(led ? why.ofMember(report.self()) : why.as(Verdict.DOWN)));
+        fault.ifPresent(why -> {
+            if (led) {
+                add(why.ofMember(report.self()));
+            } else {
+                add(why, Concern.NO_LEADER, false);
+            }
+        });
 
         // An alarm of a second signer comes before all other warnings.
         reported.stream().filter(one -> one.code() == MessageCode.COPIED_KEY).forEach(this::add);
@@ -77,10 +82,10 @@ final class Problems {
                 .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
                 .forEach(this::ofChain);
         if (!explained) {
-            Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why.as(Verdict.DOWN)));
+            Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why, Concern.NOT_SIGNING, false));
             unreachable();
         }
-        new StatusWarnings(report).all().forEach(warning -> add(warning, true));
+        new StatusWarnings(report).all().forEach(warning -> add(warning, concern(warning), true));
         report.answering().forEach(this::ofMember);
         reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
         report.unusedKeys().forEach(this::ofUnusedKey);
@@ -139,22 +144,28 @@ final class Problems {
     }
 
     private void ofChain(ChainStatus chain) {
-        Verdict verdict = verdict(chain);
-        if (verdict != Verdict.OK) {
-            String variant = judge(chain.chainId()).variant();
-            Problem why = chain.why().as(verdict);
-            found.add(new Entry(why, ProblemReport.of(why, chain.chainId(), chain.state(), variant), false, false));
+        ChainJudge judge = judge(chain.chainId());
+        Optional<Concern> concern = judge.concern();
+        if (concern.isPresent() && chain.signs()) {
+            add(judge.jailTroubles().orElseThrow().alone().ofChain(chain.chainId()), concern.get(), false);
+        } else if (concern.isPresent()) {
+            ProblemReport json =
+                    ProblemReport.of(chain.why(), concern.get(), chain.chainId(), chain.state(), judge.variant());
+            found.add(new Entry(chain.why(), json, false, false));
         }
         // The line of a chain with several keys can be about another key.
-        Inheritance inheritance = new Inheritance(report, judge(chain.chainId()).evidence());
-        if (verdict != Verdict.DOWN && inheritance.isRecoveryUnfinished()) {
+        Inheritance inheritance = new Inheritance(report, judge.evidence());
+        if (concern.filter(row -> row.severity() == Verdict.DOWN).isEmpty() && inheritance.isRecoveryUnfinished()) {
             Problem why = inheritance.why();
-            add(why.with(inheritance.orGiveUp(why.advice())).as(Verdict.DOWN));
+            add(why.with(inheritance.orGiveUp(why.advice())), Concern.NOT_SIGNING, false);
         }
     }
 
-    private Verdict verdict(ChainStatus chain) {
-        return judge(chain.chainId()).verdict(chain.chainState(), chain.reason(), chain.waits());
+    private Concern concern(Problem warning) {
+        boolean ofCertificate = warning.code() == MessageCode.CERTIFICATE_ENDS_SOON;
+        return ofCertificate && ExpiredCertificates.anyExpiresWithinAWeek(report)
+                ? Concern.EXPIRING
+                : Concerns.ofWarning(warning);
     }
 
     /** A member that is silent for a drill needs no help, and the drill has its own warning. */
@@ -215,12 +226,12 @@ final class Problems {
     }
 
     private void add(Problem problem) {
-        add(problem, false);
+        add(problem, concern(problem), false);
     }
 
-    private void add(Problem problem, boolean warning) {
+    private void add(Problem problem, Concern concern, boolean warning) {
         Problem complete = report.complete(problem);
-        found.add(new Entry(complete, ProblemReport.of(complete), warning, isExplained(problem)));
+        found.add(new Entry(complete, ProblemReport.of(complete, concern), warning, isExplained(problem)));
     }
 
     private Stream<Problem> reportedBy(ClusterReport.Member member) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
@@ -52,6 +53,8 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             addRow(table, "network", chain.status().network());
             addRow(table, "position", chain.status().position());
             addRow(table, "slashing", slashing(chain.status().slashing()));
+            ChainUpgrade upgrade = chain.status().upgrade();
+            addRow(table, "next", upgrade == null ? null : upgrade.sentence());
             addRow(table, "cause", chain.status().cause());
             addRow(table, "to do", chain.status().next());
             addRow(table, "rotates to", chain.status().nextKey());
@@ -88,7 +91,7 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             return jail == null ? null : jail.sentence();
         }
         return jail.sentence()
-                + (jail.is(Standing.MISSING) && jail.jailBlock() != null ? ", at block " + jail.jailBlock() : "")
+                + (jail.is(Standing.MISSING) && jail.jailBlock() != null && !jail.firstWindow() ? ", at block " + jail.jailBlock() : "")
                 + " (a window of " + jail.window() + " blocks, read at block " + jail.height() + ")";
     }
 

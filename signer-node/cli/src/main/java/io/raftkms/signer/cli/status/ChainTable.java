@@ -38,6 +38,13 @@ final class ChainTable {
             if (chain.nextKey() != null) {
                 lines.add("  " + rotation(chain.nextKey()));
             }
+            if (chain.signs() && chain.atRisk()) {
+                lines.add("  at risk: "
+                        + (chain.slashing() == null ? "it has missed many blocks" : chain.slashing().sentence()));
+            }
+            if (chain.upgrade() != null) {
+                lines.add("  " + chain.upgrade().sentence());
+            }
             // Without a leader all chains have the cause that stands above the table.
             if (!chain.signs() && chain.chainState() != ChainState.NO_LEADER) {
                 lines.addAll(details.apply(chain));

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.status;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
@@ -36,7 +38,13 @@ final class OverviewText {
     }
 
     List<String> head() {
-        return List.of(overview.headline(), overview.cluster());
+        Stream<String> nextUpgrade = chains.values().stream()
+                .filter(chain -> chain.upgrade() != null)
+                .min(Comparator.comparing(chain -> chain.upgrade().inMs(), Comparator.nullsLast(Long::compare)))
+                .map(chain -> "next: " + chain.chainId() + ", " + chain.upgrade().sentence())
+                .stream();
+        return Stream.concat(Stream.of(overview.headline(), overview.cluster()), nextUpgrade)
+                .toList();
     }
 
     /** Begins with an empty line, unless nothing is wrong. The worst problem is shown in full, even if it is longer. */

@@ -41,7 +41,7 @@ import picocli.CommandLine.Mixin;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING,
-            ExitHelp.FOUND + "DOWN: there is no leader, or at least one chain loses votes or may lose them",
+            ExitHelp.FOUND + "DOWN: stake is being lost or soon will be, as when a chain loses votes or is jailed",
             ExitHelp.DEGRADED + "DEGRADED: something needs attention, such as an unreachable member or a paused chain"
         })
 public final class StatusCommand extends BaseCommand {

@@ -1,5 +1,8 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.signer.admin.report.Overview;
+import io.raftkms.consensus.message.Verdict;
+import java.util.List;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -15,6 +18,7 @@ import java.util.Optional;
  *
  * <table>
  * <caption>Routes</caption>
+ * <tr><td>GET /healthz/verdict</td><td>503 if the verdict is DOWN, or with {@code ?fail=degraded} if it is not OK; else 200</td></tr>
  * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause</td></tr>
  * <tr><td>GET /healthz/member</td><td>200 if this member is in service, else 503 and the cause: {@link MemberHealth}</td></tr>
  * <tr><td>GET /healthz/chains/ID</td><td>200 if the chain signs, else 503 with its state and the cause</td></tr>
@@ -34,6 +38,7 @@ final class StatusRoutes {
     }
 
     void addTo(Router router) {
+        AdminRoutes.read(router, "/healthz/verdict").handler(this::answerVerdict);
         AdminRoutes.read(router, "/healthz/cluster")
                 .handler(context ->
                         answerHealth(context, view.recent().assessment().unhealthy()));
@@ -51,6 +56,25 @@ final class StatusRoutes {
                 .handler(context -> chain(context)
                         .ifPresent(chain ->
                                 AdminRoutes.send(context, new AdminReply(AdminReply.OK, AdminJson.bytes(chain)))));
+    }
+
+    private void answerVerdict(RoutingContext context) {
+        List<String> failsOn = context.queryParam("fail");
+        boolean strict = failsOn.equals(List.of("degraded"));
+        // A monitor with a mistyped address must not stay green.
+        if (!context.queryParams().isEmpty() && !strict && !failsOn.equals(List.of("down"))) {
+            AdminRoutes.text(context, AdminReply.BAD_BODY, "the query must be fail=down or fail=degraded\n");
+            return;
+        }
+        Overview overview = view.recent().overview();
+        answer(
+                context,
+                overview.severity().compareTo(strict ? Verdict.DEGRADED : Verdict.DOWN) < 0,
+                overview.headline()
+                        + overview.problems().stream()
+                                .findFirst()
+                                .map(worst -> "\n" + worst.title())
+                                .orElse(""));
     }
 
     /** The chain that the path names. If there is none, the request is answered here. */

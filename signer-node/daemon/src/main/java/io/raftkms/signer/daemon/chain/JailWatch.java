@@ -32,11 +32,12 @@ import org.jspecify.annotations.NullMarked;
  * <caption>When a record is due again</caption>
  * <tr><td>the validator has entered or left the set<td>at once
  * <tr><td>it has missed a block since the last read<td>after {@link #MISSING}
- * <tr><td>it is outside the set, or the window has a miss<td>after {@link #CHANGING}
+ * <tr><td>it is outside the set or jailed, or the window has a miss<td>after {@link #CHANGING}
  * <tr><td>otherwise, also without x/slashing<td>after {@link #CALM}
  * </table>
  *
- * <p>A record that has been due for {@link #PATIENCE} is no longer shown.
+ * <p>A record that has been due for {@link #PATIENCE} is no longer shown. While RPC fails, the last record stays,
+ * and the status continues it by the clock.
  */
 @NullMarked
 public final class JailWatch {
@@ -93,10 +94,9 @@ public final class JailWatch {
     /** Adds the current distances. Calls no node, and any thread may ask. */
     public ChainObservation complete(ChainObservation chain) {
         return chain.with(chain.keys().stream()
-                .filter(key -> isKnown(chain, key))
                 .flatMap(key -> Optional.ofNullable(validators.get(new Watched(chain.chainId(), key.address())))
-                        .flatMap(validator -> validator.current(key))
-                        .flatMap(record -> distance(chain, key, record))
+                        .flatMap(validator -> validator.current(chain, key))
+                        .flatMap(read -> distance(chain, key, read))
                         .stream())
                 .toList());
     }
@@ -109,42 +109,66 @@ public final class JailWatch {
         return !key.inValidatorSet();
     }
 
-    private Optional<JailDistance> distance(ChainObservation chain, KeyObservation key, SlashingRecord record) {
-        boolean serving = record.jailedUntil().isAfter(clock.instant());
-        return standing(key, record, serving).map(standing -> {
-            Optional<Long> block =
-                    record.jailBlock().filter(any -> standing == Standing.ACTIVE || standing == Standing.MISSING);
-            // Blocks that the validator has signed since the read have not brought the jail nearer.
-            long from = standing == Standing.MISSING ? Math.max(chain.height(), record.height()) : record.height();
-            long blockMillis = chain.nodes().blockMillis();
-            return new JailDistance(
-                    key.address(),
-                    standing.word(),
-                    record.height(),
-                    record.window(),
-                    record.allowed(),
-                    record.missed(),
-                    block.orElse(null),
-                    block.filter(any -> blockMillis > 0)
-                            .map(height -> Math.max(0, height - from) * blockMillis)
-                            .orElse(null),
-                    standing == Standing.JAILED && serving
-                            ? record.jailedUntil().toString()
-                            : null);
-        });
+    private Optional<JailDistance> distance(ChainObservation chain, KeyObservation key, Reading read) {
+        return read.record()
+                .flatMap(record ->
+                        standing(key, record, read.outside()).map(standing -> distance(chain, key, record, standing)));
+    }
+
+    private JailDistance distance(
+            ChainObservation chain, KeyObservation key, SlashingRecord record, Standing standing) {
+        Optional<Long> block = record.jailBlock().filter(_ -> standing == Standing.ACTIVE || standing == Standing.MISSING);
+        boolean spared = block.isPresent() && record.isSpared();
+        // Otherwise, blocks that the validator has signed since the read have not brought the jail nearer.
+        long from =
+                spared || standing == Standing.MISSING ? Math.max(chain.height(), record.height()) : record.height();
+        long blockMillis = chain.nodes() == null ? 0 : chain.nodes().blockMillis();
+        return new JailDistance(
+                key.address(),
+                standing.word(),
+                record.height(),
+                record.window(),
+                record.allowed(),
+                record.missed(),
+                block.orElse(null),
+                block.filter(_ -> blockMillis > 0)
+                        .map(height -> Math.max(0, height - from) * blockMillis)
+                        .orElse(null),
+                standing == Standing.JAILED && isServing(record)
+                        ? record.jailedUntil().toString()
+                        : null,
+                spared,
+                spared && record.isJailCertain(),
+                false,
+                record.consumer()
+                        || (standing == Standing.JAILED && record.jailed().isEmpty()));
     }
 
     /** Empty if nothing shows why the validator is outside the set. */
-    private static Optional<Standing> standing(KeyObservation key, SlashingRecord record, boolean serving) {
+    private Optional<Standing> standing(KeyObservation key, SlashingRecord record, boolean outside) {
         if (record.tombstoned()) {
             return Optional.of(Standing.TOMBSTONED);
         }
-        if (!isOutside(key)) {
+        if (isJailed(record)) {
+            return Optional.of(Standing.JAILED);
+        }
+        if (!outside) {
             return Optional.of(key.missedInARow() >= Attendance.IN_A_ROW ? Standing.MISSING : Standing.ACTIVE);
         }
-        return record.jailed()
-                .or(() -> Optional.of(true).filter(any -> serving))
-                .map(jailed -> jailed ? Standing.JAILED : Standing.INACTIVE);
+        return Optional.of(Standing.INACTIVE).filter(_ -> record.jailed().isPresent() || record.consumer());
+    }
+
+    /**
+     * A jailed validator can stay in the set: on Babylon until the epoch ends, and on a consumer chain until the provider
+     * answers. A consumer chain has no flag, but stops counting the validator's blocks.
+     */
+    private boolean isJailed(SlashingRecord record) {
+        return isServing(record)
+                || record.jailed().orElse(record.consumer() && record.wasJailed() && record.counted() == 0);
+    }
+
+    private boolean isServing(SlashingRecord record) {
+        return record.jailedUntil().isAfter(clock.instant());
     }
 
     /** Only one task at a time reads for it. */
@@ -183,15 +207,18 @@ public final class JailWatch {
                         if (missedSince && !read.outside()) {
                             return MISSING;
                         }
-                        return read.outside() || record.missed() > 0 ? CHANGING : CALM;
+                        return read.outside() || isJailed(record) || record.missed() > 0 ? CHANGING : CALM;
                     })
                     .orElse(CALM);
         }
 
-        synchronized Optional<SlashingRecord> current(KeyObservation key) {
-            return last.filter(read -> read.outside() == isOutside(key))
-                    .filter(read -> nanoTime.getAsLong() - currentNanos < PATIENCE.toNanos())
-                    .flatMap(Reading::record);
+        synchronized Optional<Reading> current(ChainObservation chain, KeyObservation key) {
+            Duration overdue = Duration.ofNanos(nanoTime.getAsLong() - currentNanos);
+            if (isKnown(chain, key)) {
+                return last.filter(read -> read.outside() == isOutside(key) && overdue.compareTo(PATIENCE) < 0);
+            }
+            boolean rpcFails = chain.trouble() != null && chain.height() != null && chain.blockAgeMillis() != null;
+            return last.filter(_ -> rpcFails && overdue.compareTo(PATIENCE.plusMillis(chain.blockAgeMillis())) < 0);
         }
 
         void read(long newest, boolean outside) throws InterruptedException {

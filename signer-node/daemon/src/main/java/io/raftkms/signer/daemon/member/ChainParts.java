@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.chain.UpgradeWatch;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.rule.KeyId;
@@ -34,6 +35,7 @@ record ChainParts(
         CommitWatch commits,
         MissedBlocks missed,
         JailWatch jail,
+        UpgradeWatch upgrades,
         ProposalWatch proposals,
         VotingShare votingShare,
         MarkConfirmations confirmations,
@@ -66,6 +68,7 @@ record ChainParts(
                 commits,
                 missed,
                 new JailWatch(signing.readers(), System::nanoTime, startup.clock(), ChainTasks.threads("jail-reader")),
+                new UpgradeWatch(signing.readers(), System::nanoTime, ChainTasks.threads("upgrade-reader")),
                 new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect, System::nanoTime),
                 signing.votingShare(),
                 signing.confirmations(),
@@ -115,7 +118,7 @@ record ChainParts(
 
     /** What RPC shows about each chain; nothing unless this member leads. */
     List<ChainObservation> observations() {
-        return commits.observations().stream().map(jail::complete).toList();
+        return commits.observations().stream().map(jail::complete).map(upgrades::complete).toList();
     }
 
     void watch(Startup startup, ClusterParts cluster) {
@@ -128,7 +131,9 @@ record ChainParts(
             commits.check();
             missed.check();
             prepared.check();
-            jail.check(commits.uncountedObservations(), commits.isOverloaded());
+            List<ChainObservation> observed = commits.uncountedObservations();
+            jail.check(observed, commits.isOverloaded());
+            upgrades.check(observed, commits.isOverloaded());
         });
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);
         PeriodicCheck.start(

@@ -1,5 +1,9 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.admin.api.ChainUpgrade;
+import io.raftkms.signer.admin.report.Concern;
+import java.util.Objects;
+import java.util.Locale;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -187,9 +191,43 @@ final class MemberGauges {
             cluster.expected().forEach(chain -> readings.add(value.applyAsLong(cluster, chain), chain.chainId()));
         }));
         ofSlashing(status);
+        ofUpgrades(status);
+        ofProblems(status);
     }
 
-    /** A chain has these series only while its count is current. */
+    private void ofProblems(Supplier<ClusterReport> status) {
+        metrics.gauges(
+                MetricFamily.PROBLEM,
+                readings -> status.get().overview().problems().stream()
+                        .map(problem -> Map.entry(
+                                Concern.ofWord(problem.concern()),
+                                Objects.requireNonNullElse(problem.subject().chain(), "")))
+                        .distinct()
+                        .forEach(row -> readings.add(1, row.getKey().word(), severity(row.getKey()), row.getValue())));
+        metrics.gauges(
+                MetricFamily.CONCERN_PATIENCE,
+                readings -> Stream.of(Concern.values())
+                        .forEach(row -> readings.add(row.patience().toSeconds(), row.word(), severity(row))));
+    }
+
+    private static String severity(Concern concern) {
+        return concern.severity().name().toLowerCase(Locale.ROOT);
+    }
+
+    private void ofUpgrades(Supplier<ClusterReport> status) {
+        Map<MetricFamily, Function<ChainUpgrade, Optional<Double>>> ofUpgrade = Map.of(
+                MetricFamily.UPGRADE_HEIGHT, upgrade -> Optional.of((double) upgrade.height()),
+                MetricFamily.UPGRADE_SECONDS, upgrade -> Optional.ofNullable(upgrade.inMs()).map(ms -> ms / MILLIS));
+        ofUpgrade.forEach((family, value) -> metrics.gauges(
+                family,
+                readings -> status.get()
+                        .chains()
+                        .forEach(chain -> Optional.ofNullable(chain.upgrade())
+                                .flatMap(value)
+                                .ifPresent(number -> readings.add(number, chain.chainId())))));
+    }
+
+    /** A chain has these series only while its count is known. */
     private void ofSlashing(Supplier<ClusterReport> status) {
         Supplier<Stream<ChainStatus>> known =
                 () -> status.get().chains().stream().filter(chain -> chain.slashing() != null);
@@ -200,6 +238,7 @@ final class MemberGauges {
                                 1, chain.chainId(), chain.slashing().standing())));
         Map<MetricFamily, Function<JailDistance, Optional<? extends Number>>> inSet = Map.of(
                 MetricFamily.SLASHING_MISSED, jail -> Optional.of(jail.missed()),
+                MetricFamily.SLASHING_ESTIMATED, jail -> Optional.of(jail.estimated() ? 1 : 0),
                 MetricFamily.SLASHING_ALLOWED, jail -> Optional.of(jail.allowed()),
                 MetricFamily.JAIL_SECONDS,
                         jail -> Optional.ofNullable(jail.jailInMs()).map(ms -> ms / MILLIS));

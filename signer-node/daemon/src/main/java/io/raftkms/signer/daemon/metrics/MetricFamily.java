@@ -37,7 +37,7 @@ public enum MetricFamily {
             MetricType.GAUGE,
             "raftkms_slashing_missed_blocks",
             "Blocks that the validator has missed in the window of x/slashing, by the chain's own count. Absent outside the"
-                    + " validator set, and unless the count is current",
+                    + " validator set, and unless the count is known",
             "chain"),
     SLASHING_ALLOWED(
             MetricType.GAUGE,
@@ -55,6 +55,28 @@ public enum MetricFamily {
             "1 for the validator's current standing: active, missing, jailed, tombstoned or inactive",
             "chain",
             "standing"),
+    SLASHING_ESTIMATED(
+            MetricType.GAUGE,
+            "raftkms_slashing_estimated",
+            "1 while RPC shows no new block, so that the count and the time to jail are continued by the clock",
+            "chain"),
+    UPGRADE_HEIGHT(
+            MetricType.GAUGE, "raftkms_upgrade_height", "The height of the chain's next upgrade in x/upgrade", "chain"),
+    UPGRADE_SECONDS(
+            MetricType.GAUGE, "raftkms_upgrade_seconds", "Time until that upgrade, at the chain's usual pace", "chain"),
+    PROBLEM(
+            MetricType.GAUGE,
+            "raftkms_problem",
+            "1 for each problem in the status. The severity is down or degraded, and the chain can be empty",
+            "concern",
+            "severity",
+            "chain"),
+    CONCERN_PATIENCE(
+            MetricType.GAUGE,
+            "raftkms_concern_patience_seconds",
+            "How long a problem may last before a message is sent",
+            "concern",
+            "severity"),
     STANDBY_NODES_UNFIT(
             MetricType.GAUGE,
             "raftkms_standby_nodes_unfit",

@@ -15,7 +15,10 @@ public enum RpcMethod {
     /** The operator's address that x/staking stores for a consensus address. */
     OPERATOR,
     /** What x/staking stores for an operator's address. */
-    STAKING_RECORD;
+    STAKING_RECORD,
+    /** The port of Interchain Security's consumer module, which only a consumer chain has. */
+    CONSUMER_PORT,
+    UPGRADE_PLAN;
 
     /** How many methods, from the first one, a relay knows if it does not say so. A new method therefore goes last. */
     static final int ALWAYS_KNOWN = 4;

@@ -25,7 +25,7 @@ public record RpcQuestion(RpcMethod method, long height, int page, String addres
         boolean valid = method != null
                 && (method.hasAddress() ? ADDRESS.matcher(address).matches() : address.isEmpty())
                 && switch (method) {
-                    case STATUS, CONSENSUS_STATE, SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD ->
+                    case STATUS, CONSENSUS_STATE, SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD, CONSUMER_PORT, UPGRADE_PLAN ->
                         height == 0 && page == 0;
                     case COMMIT -> height >= 0 && page == 0;
                     case VALIDATORS -> height >= 0 && page >= 1 && page <= MOST_PAGES;
@@ -62,6 +62,8 @@ public record RpcQuestion(RpcMethod method, long height, int page, String addres
             case SIGNING_INFO -> stored("slashing", 0x01);
             case OPERATOR -> stored("staking", 0x22);
             case STAKING_RECORD -> stored("staking", 0x21);
+            case CONSUMER_PORT -> "/abci_query?path=%22/store/ccvconsumer/key%22&data=0x00";
+            case UPGRADE_PLAN -> "/abci_query?path=%22/cosmos.upgrade.v1beta1.Query/CurrentPlan%22";
         };
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.relay;
 
+import io.raftkms.signer.admin.report.Concern;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -91,7 +92,8 @@ public record RelayStatus(
     }
 
     private static ProblemReport report(Problem problem) {
-        return ProblemReport.of(problem, problem.subject().chain(), null, problem.next());
+        Concern concern = problem.severity() == Verdict.DOWN ? Concern.NOT_SIGNING : Concern.ATTENTION;
+        return ProblemReport.of(problem, concern, problem.subject().chain(), null, problem.next());
     }
 
     /** Reads the relay's home, and asks its process. */
