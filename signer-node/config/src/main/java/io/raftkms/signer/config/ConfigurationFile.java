@@ -80,7 +80,7 @@ public final class ConfigurationFile {
                 : "did you mean " + files.stream().map(Path::toString).collect(Collectors.joining(" or ")) + "?";
     }
 
-    private static String reason(IOException failure) {
+    static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";
         }
@@ -97,7 +97,7 @@ public final class ConfigurationFile {
         return parse(text, file, ConfigurationFile::ofMember);
     }
 
-    private static Optional<ConfigurationReading> beyondLimits(String text) {
+    static Optional<ConfigurationReading.Invalid> beyondLimits(String text) {
         int tooDeep = Nesting.tooDeepAt(text);
         if (tooDeep >= 0) {
             return Optional.of(
@@ -109,7 +109,7 @@ public final class ConfigurationFile {
                 : Optional.of(stopAt(text, tooWide, "the file has too many settings and values to be a configuration"));
     }
 
-    private static ConfigurationReading stopAt(String text, int at, String limit) {
+    private static ConfigurationReading.Invalid stopAt(String text, int at, String limit) {
         String before = text.substring(0, at);
         int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
         Spot spot = new Spot(line, at - before.lastIndexOf('\n'));
@@ -118,7 +118,7 @@ public final class ConfigurationFile {
 
     private static ConfigurationReading parse(
             String text, Path file, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
-        Optional<ConfigurationReading> excess = beyondLimits(text);
+        Optional<ConfigurationReading.Invalid> excess = beyondLimits(text);
         if (excess.isPresent()) {
             return excess.get();
         }
@@ -172,7 +172,7 @@ public final class ConfigurationFile {
     }
 
     /** A character at this place that only looks like the right one, or else the first of its line. */
-    private static Optional<String> pasted(List<String> lines, Spot spot) {
+    static Optional<String> pasted(List<String> lines, Spot spot) {
         String line = spot.line() <= lines.size() ? lines.get(spot.line() - 1) : "";
         return PastedCharacter.in(line.substring(Math.min(spot.column() - 1, line.length())))
                 .or(() -> PastedCharacter.in(line));

@@ -136,10 +136,11 @@ final class Section {
             String suggestion = Suggestion.sentence(name, table.keyNames());
             String known =
                     suggestion.isEmpty() ? "; valid settings are " + String.join(", ", table.keyNames()) : suggestion;
+            String shown = reading.secret ? "" : " \"" + name + "\"";
             reading.problem(
                     spot(name),
                     MessageCode.CONFIGURATION_UNKNOWN_KEY,
-                    "unknown setting \"" + name + "\" in " + table.heading() + known);
+                    "unknown setting" + shown + " in " + table.heading() + known);
         }
     }
 
@@ -286,6 +287,7 @@ final class Section {
         private final Path file;
         private final CompactToml source;
         private final boolean lenient;
+        private final boolean secret;
         private final Set<Key<?>> skipped;
         private final List<Problem> problems = new ArrayList<>();
         private final List<Notice> notices = new ArrayList<>();
@@ -294,19 +296,25 @@ final class Section {
         private final List<YubiHsmAccess> yubiHsms = new ArrayList<>();
 
         Reading(Path file, CompactToml source) {
-            this(file, source, false, Set.of());
+            this(file, source, false, false, Set.of());
         }
 
-        private Reading(Path file, CompactToml source, boolean lenient, Set<Key<?>> skipped) {
+        private Reading(Path file, CompactToml source, boolean lenient, boolean secret, Set<Key<?>> skipped) {
             this.file = file;
             this.source = source;
             this.lenient = lenient;
+            this.secret = secret;
             this.skipped = skipped;
+        }
+
+        /** A reading that does not name an unknown key, which may be a token that was pasted in the wrong place. */
+        static Reading ofSecrets(Path file, CompactToml source) {
+            return new Reading(file, source, false, true, Set.of());
         }
 
         /** A new reading of another program's file. It skips these keys, and those that are unknown, unused or unsupported. */
         Reading lenient(Set<Key<?>> keys) {
-            return new Reading(file, source, true, keys);
+            return new Reading(file, source, true, secret, keys);
         }
 
         Spot spot(TomlPosition position, Spot otherwise) {

@@ -431,7 +431,7 @@ final class ValueTypes {
         }
 
         /** Whether secrets may be sent there: with TLS, or without leaving this host. */
-        private static boolean isSafe(URI address) {
+        static boolean isSafe(URI address) {
             return "https".equals(address.getScheme()) || address.getHost().matches("localhost|127\\.[0-9.]+|\\[::1]");
         }
 
