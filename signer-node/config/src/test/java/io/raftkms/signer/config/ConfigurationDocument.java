@@ -100,17 +100,28 @@ public final class ConfigurationDocument {
                 | The web UI, metrics and commands | [`[http]`](#http), [`[admin]`](#admin) |
                 | Logs and disk space | [`[log]`](#log), [`[audit]`](#audit), [`[disk]`](#disk) |
                 | A relay | [`[relay]`](#relay) |
+                | Messages and the heartbeat | [`notify.toml`](#notifytoml) |
 
                 Settings marked "ignored" are accepted for compatibility with tmkms and have no effect. Settings marked
                 "rejected" exist in tmkms but are an error in raftkms.
                 """);
         TABLES.forEach(table -> append(page, table));
+        page.append("""
+
+                ## `notify.toml`
+
+                This optional file is in the member's home directory, and lists the targets of messages. It contains
+                secrets, so give it mode 0600. Put the same file on every member, and apply it with `raftkms reload`.
+                Repeat a table to add another target of that service, up to %d targets in all. Where `https` is
+                required, `http` is accepted for a server on the member's own host.
+                """.formatted(NotifyTables.MAX_TARGETS));
+        NotifyTables.ALL.forEach(table -> append(page, table));
         return page.toString();
     }
 
     private static void append(StringBuilder page, Table table) {
-        boolean inline = !table.heading().startsWith("[");
-        page.append(inline ? "\n### `" : "\n## `")
+        boolean nested = !table.heading().startsWith("[") || NotifyTables.ALL.contains(table);
+        page.append(nested ? "\n### `" : "\n## `")
                 .append(table.heading())
                 .append("`\n\n")
                 .append(table.meaning())
@@ -148,7 +159,10 @@ public final class ConfigurationDocument {
         if (key.presence() == Key.Presence.UNUSED || key.presence() == Key.Presence.UNSUPPORTED) {
             return "";
         }
-        if (WHOLE_TABLES.contains(table) || Providers.ALL.contains(table) || SINGLE_KEYS.contains(key)) {
+        if (WHOLE_TABLES.contains(table)
+                || Providers.ALL.contains(table)
+                || NotifyTables.ALL.contains(table)
+                || SINGLE_KEYS.contains(key)) {
             return "reload";
         }
         return table.equals(TlsSettings.TABLE) ? "restart (new path), reload (new contents)" : "restart";
