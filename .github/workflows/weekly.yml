@@ -55,6 +55,7 @@ jobs:
           - chaos-tests/suites/chains --faults member_down,leader_killed
           - chaos-tests/suites/rotation
           - chaos-tests/suites/status
+          - chaos-tests/suites/notify
           - chaos-tests/suites/missed 1
           - RAFTKMS_ALL=yes chaos-tests/suites/monitoring
           # Key devices

@@ -43,10 +43,12 @@ type chain struct {
 	key     ed25519.PrivKey
 	address crypto.Address
 	signer  types.PrivValidator
+	stop    func() // closes the node's ports
 	tally   *tally
 	wake    chan struct{}
 	copied  atomic.Bool // whether a second signer casts the precommits
 	refused atomic.Bool
+	stopped atomic.Bool
 
 	lock   sync.Mutex
 	open   int // the newest height that has begun
@@ -71,7 +73,13 @@ func (c *chain) listen() {
 	endpoint := must(privval.NewSignerListener("tcp://"+loopback(c.port), log.NewNopLogger()))
 	c.signer = privval.NewRetrySignerClient(must(privval.NewSignerClient(endpoint, c.id)), 50, 100*time.Millisecond)
 	port := must(net.Listen("tcp", loopback(c.port+1)))
-	go func() { _ = http.Serve(port, c) }()
+	server := &http.Server{Handler: c}
+	go func() { _ = server.Serve(port) }()
+	c.stop = func() {
+		c.stopped.Store(true)
+		check(errors.Join(server.Close(), endpoint.Stop()))
+	}
+	c.stopped.Store(false)
 }
 
 // The pace is the time between blocks, in nanoseconds.
@@ -99,7 +107,7 @@ func (c *chain) runNode() {
 		c.lock.Lock()
 		height := c.open
 		c.lock.Unlock()
-		if height == done {
+		if height == done || c.stopped.Load() {
 			continue
 		}
 		done = height

@@ -32,6 +32,7 @@ var phases = map[string]func(*fleet){
 	"second-signer": (*fleet).secondSigner,
 	"showcase":      (*fleet).showcase,
 	"commands":      (*fleet).commands,
+	"notify":        (*fleet).notify,
 	"audit":         (*fleet).audit,
 }
 

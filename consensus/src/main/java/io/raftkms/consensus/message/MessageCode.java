@@ -1221,6 +1221,13 @@ public enum MessageCode implements ProblemCode {
                     + " other cases, the log entry with the definition was forged or replayed. Replace the member"
                     + " that wrote this entry. Then repeat your last change to the chain or relay. Make the change"
                     + " on a member that shows this warning."),
+    NOTIFY_TEST_FAILED(
+            2523,
+            ExitCode.FOUND,
+            "Test message not sent",
+            "A member has no target, does not answer, or cannot send to one of its targets. If that member leads"
+                    + " during an incident, the message is lost for that target.",
+            "Fix what the lines with FAILED name. After a change of notify.toml, reload that member."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,

@@ -138,7 +138,8 @@ public final class CommandIndex {
                         "Monitor and inspect",
                         new Entry("status", "Show whether every chain signs, and what to fix"),
                         new Entry("top", "Watch the cluster's status live"),
-                        new Entry("audit", "Verify and read a member's audit log"),
+                        new Entry("notify", "Test the messages that the cluster sends to you"),
+                    new Entry("audit", "Verify and read a member's audit log"),
                         new Entry("log", "Inspect a member's Raft log"),
                         new Entry("version", "Show the version")),
                 task(

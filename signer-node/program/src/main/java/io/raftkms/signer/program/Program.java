@@ -1,5 +1,6 @@
 package io.raftkms.signer.program;
 
+import io.raftkms.signer.cli.status.NotifyCommand;
 import io.raftkms.signer.cli.ClusterCommand;
 import io.raftkms.signer.cli.CommandIndex;
 import io.raftkms.signer.cli.audit.AuditCommand;
@@ -55,6 +56,7 @@ public final class Program {
                 ResumeCommand.class,
                 ClusterCommand.class,
                 ConfigCommand.class,
+                NotifyCommand.class,
                 AuditCommand.class,
                 LogCommand.class,
                 BenchCommand.class,

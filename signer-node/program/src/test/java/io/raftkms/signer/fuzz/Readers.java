@@ -31,6 +31,8 @@ final class Readers {
             entry("consensus.storage.GroupFile", "asks Ratis' own decoder for one field; LogInspection reads the rest"),
             entry("consensus.storage.LogDirectory", "matches one line against a pattern, and ignores any other file"),
             entry("signer.operator.doctor.MachineChecks", "/proc and cgroup files, from the kernel"),
+            entry("signer.config.NotifyFile", "the operator's file, read by tomlj with the limits of raftkms.toml"),
+            entry("signer.daemon.notify.Answer", "gives a bounded answer to Jackson, and reads a few numbers"),
             entry("signer.cli.sudo.Account", "/proc, from the kernel"),
             entry("signer.cli.sudo.CallerFiles", "passes files on, whatever is in them"),
             entry("signer.cli.sudo.FileServer", "passes files on, whatever is in them"),

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.calls;
 
+import io.raftkms.signer.admin.api.NotifyTestReport;
 import io.raftkms.signer.admin.api.AddMemberRequest;
 import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.AdmitReport;
@@ -310,6 +311,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<SiteRequest, MemberFacts.Drill> DRILL_SITE =
             command("/v1/drill/site", SiteRequest.class, MemberFacts.Drill.class, ForwardedBy.NOBODY);
 
+    /** Changes nothing. The member asks every other member. */
+    public static final AdminRoute<AdminRequest, NotifyTestReport> NOTIFY_TEST =
+            command("/v1/notify/test", AdminRequest.class, NotifyTestReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<AdminRequest, ReloadReport> RELOAD =
             command("/v1/reload", AdminRequest.class, ReloadReport.class, ForwardedBy.NOBODY);
 
@@ -372,6 +377,7 @@ public record AdminRoute<Q, R>(
             RELAY_READ,
             REVOKE_RELAY,
             DRILL_SITE,
+            NOTIFY_TEST,
             RELOAD);
 
     /** The route with exactly this path. */

@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.calls;
 
+import io.raftkms.signer.admin.api.NotifyTestReport;
+import io.raftkms.signer.admin.api.NotifyState;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
@@ -118,6 +120,10 @@ import java.util.concurrent.CompletableFuture;
  *     keys<td>nothing<td>{@code SharedRecord}
  * <tr><td>{@link #SHOWN_POSITION}<td>{@code "shown "}<td>{@link ShownPosition.OfKey}<td>the same<td>any member<td>
  *     <td>{@code ShownPositions}
+ * <tr><td>{@link #INCIDENTS}<td>{@code "incidents "}<td>{@link NotifyState}<td>the same<td>any member<td>
+ *     <td>{@code IncidentExchange}
+ * <tr><td>{@link #NOTIFY_TEST}<td>{@code "notify-test"}<td>none<td>{@link NotifyTestReport}<td>any member<td>
+ *     <td>{@code Notifier}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
@@ -309,6 +315,19 @@ public final class PeerCalls {
             Right.anyMember(),
             new ShownPosition.OfKey("", "", null, null));
 
+    /** Both members keep the newer revision of each incident. */
+    public static final PeerCall<NotifyState, NotifyState> INCIDENTS = new PeerCall<>(
+            "incidents",
+            Marker.beforeBody("incidents "),
+            jsonObject(NotifyState.class),
+            jsonObject(NotifyState.class),
+            Right.anyMember(),
+            NotifyState.NONE);
+
+    /** The member sends a fixed message to each of its targets. */
+    public static final PeerCall<Nothing, NotifyTestReport> NOTIFY_TEST =
+            question("test of the messages", "notify-test", NotifyTestReport.class);
+
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
             Marker.beforeBody("command "),
@@ -344,6 +363,8 @@ public final class PeerCalls {
             STORE_PAGE,
             DRAFT_PAGE,
             SHOWN_POSITION,
+            INCIDENTS,
+            NOTIFY_TEST,
             COMMAND);
 
     private PeerCalls() {}

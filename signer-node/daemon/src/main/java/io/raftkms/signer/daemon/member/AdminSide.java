@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.admin.NotifyRoutes;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -176,6 +177,7 @@ final class AdminSide {
                 new MissedRoutes.Week(parts.chains().missed(), view),
                 new LeadershipCommands(member, view, parts.health().drain()),
                 links.drills().routes(view),
+                new NotifyRoutes(parts.notifier()),
                 new PageRoutes(member, status.answers()),
                 new MemberRoutes(
                         member, status.answers(), member.certificates(), reload, startup.clock(), links.blocking()));

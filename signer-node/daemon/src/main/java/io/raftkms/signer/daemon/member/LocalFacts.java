@@ -172,6 +172,7 @@ final class LocalFacts {
         all.addAll(parts.chains().proposals().warnings());
         all.addAll(parts.chains().votingShare().warnings());
         parts.cluster().audit().flatMap(AuditLog::warning).ifPresent(all::add);
+        all.addAll(parts.notifier().warnings());
         parts.links().revoked().warning().ifPresent(all::add);
         parts.signing().signedHeightsFile().flatMap(SignedHeightsFile::warning).ifPresent(all::add);
         return all.stream().map(this::pasteable).toList();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.notify.Notifier;
 /** The parts that do a member's work. Status and commands report on all of them. */
 record MemberParts(
         MemberKeys keys,
@@ -8,4 +9,5 @@ record MemberParts(
         SigningParts signing,
         LinkParts links,
         PlacementParts placement,
-        ChainParts chains) {}
+        ChainParts chains,
+        Notifier notifier) {}

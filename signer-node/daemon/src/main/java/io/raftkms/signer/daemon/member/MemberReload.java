@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -54,6 +55,7 @@ final class MemberReload {
     private final ValidatorLinks links;
     private final MemberCertificates certificates;
     private final SiteDrills drills;
+    private final Notifier notifier;
     private final Consumer<LogSettings> logLevel;
     private LogLevel level;
 
@@ -77,6 +79,7 @@ final class MemberReload {
         this.links = parts.links().links();
         this.certificates = parts.cluster().member().certificates();
         this.drills = parts.links().drills();
+        this.notifier = parts.notifier();
         this.logLevel = logLevel;
     }
 
@@ -99,6 +102,7 @@ final class MemberReload {
         List<String> changed = new ArrayList<>();
         Optional<LoadedChains> loaded = loaded(next, faults, changed);
         Optional<Runnable> tls = tls(faults);
+        Optional<Runnable> targets = targets(faults);
         if (!faults.isEmpty()) {
             loaded.ifPresent(keys::discard);
             throw refused(faults);
@@ -108,6 +112,11 @@ final class MemberReload {
             exchange.run();
             changed.add("TLS: certificate " + certificates.own().serial() + ", valid until "
                     + certificates.own().until());
+        });
+        targets.ifPresent(exchange -> {
+            exchange.run();
+            List<String> names = notifier.targetNames();
+            changed.add("targets of messages: " + (names.isEmpty() ? "none" : String.join(", ", names)));
         });
         if (drills.useSite(next.cluster())) {
             changed.add(drills.site() == null ? "no site" : "site " + drills.site());
@@ -189,6 +198,15 @@ final class MemberReload {
             } else {
                 faults.add(key.failure());
             }
+        }
+    }
+
+    private Optional<Runnable> targets(List<Failure> faults) {
+        try {
+            return notifier.prepareReload();
+        } catch (CommandException e) {
+            faults.addAll(e.failures());
+            return Optional.empty();
         }
     }
 

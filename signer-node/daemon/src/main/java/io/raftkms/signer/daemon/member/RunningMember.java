@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -91,9 +92,16 @@ public final class RunningMember implements AutoCloseable {
         LinkParts links = LinkParts.prepare(startup, keys, cluster, health, signing);
         PlacementParts placement = PlacementParts.start(keys, cluster, health, signing, links.links());
         ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing, links);
-        parts = new MemberParts(keys, cluster, health, signing, links, placement, chains);
+        Notifier notifier = open.add(new Notifier(
+                cluster.member(),
+                cluster.settings().clusterId(),
+                startup.configuration().home(),
+                chains.missed()::report,
+                startup.clock()));
+        parts = new MemberParts(keys, cluster, health, signing, links, placement, chains, notifier);
 
         StatusParts status = StatusParts.publish(startup, parts);
+        notifier.start(status.view()::recent, cluster.calls());
         ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
         reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
         AdminSide.open(

@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
-import io.raftkms.signer.admin.api.DurationText;
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.signer.admin.api.ReportedIncident;
 import io.raftkms.signer.admin.api.ReportedIncident.Message;
 import io.raftkms.signer.admin.report.Concern;
