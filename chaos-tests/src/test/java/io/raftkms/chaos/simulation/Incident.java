@@ -95,7 +95,7 @@ enum Incident {
                 new Truth(
                         Verdict.DEGRADED,
                         layout.relayedRpc() && layout.independentRpc() ? "spare_rpc_failing" : "rpc_failing");
-            case LEAVES_THE_SET -> new Truth(Verdict.DEGRADED, "not_in_validator_set");
+            case LEAVES_THE_SET -> new Truth(Verdict.DOWN, "not_in_validator_set");
             case OTHERS_UPGRADE -> seesChain ? new Truth(Verdict.DEGRADED, "waiting_for_others") : undecided;
             case AWAITS_GENESIS -> new Truth(Verdict.DEGRADED, "waiting_for_genesis");
         };

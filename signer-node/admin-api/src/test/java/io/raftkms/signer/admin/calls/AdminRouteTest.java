@@ -69,6 +69,7 @@ class AdminRouteTest {
                 POST /v1/relays/read RelayReadRequest RelayReadReport SOCKET NOBODY
                 POST /v1/relays/revoke RevokeRequest RevokeReport SOCKET NOBODY
                 POST /v1/drill/site SiteRequest Drill SOCKET NOBODY
+                POST /v1/notify/test AdminRequest NotifyTestReport SOCKET NOBODY
                 POST /v1/reload AdminRequest ReloadReport SOCKET NOBODY
                 """);
     }

@@ -277,7 +277,8 @@ class HaltAdviceTest {
 
             assertThat(cluster.line().chainState()).isEqualTo(ChainState.NOT_IN_VALIDATOR_SET);
             assertThat(cluster.line().waits()).isEqualTo(!otherInSet);
-            assertThat(cluster.verdict()).isEqualTo(otherInSet ? Verdict.DOWN : Verdict.DEGRADED);
+            assertThat(cluster.report().overview().problems().getFirst().concern())
+                    .isEqualTo(otherInSet ? "not_signing" : "left_set");
         }
     }
 
@@ -330,8 +331,8 @@ class HaltAdviceTest {
         List<ProblemReport> problems = cluster.report().overview().problems();
         assertThat(problems)
                 .extracting(ProblemReport::code)
-                .containsExactly("node_absent", "RK-2515", "blocks_not_searched", "confirmation_blocked");
-        assertThat(problems.get(1).cause()).startsWith("ALARM: RK-2515");
+                .containsExactly("RK-2515", "node_absent", "blocks_not_searched", "confirmation_blocked");
+        assertThat(problems.get(0).cause()).startsWith("ALARM: RK-2515");
     }
 
     @Test

@@ -201,7 +201,7 @@ class LostVotesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500, 200, DOWN", "500, 100, OK", "5000, 2000, OK"})
+    @CsvSource({"500, 200, DOWN", "500, 100, OK", "5000, 2000, DEGRADED", "5000, 1000, OK"})
     void fewMissesAreAProblemIfTheChainsOwnWindowJailsForThem(long allowed, long missed, Verdict verdict) {
         observe(commits(8, 0, 8, 5), NodeFacts.UNKNOWN);
         stands(new JailDistance(ReportSketch.ADDRESS, "active", 200, 10_000, allowed, missed, 900L, 60_000L, null));
@@ -210,7 +210,7 @@ class LostVotesTest {
     }
 
     @Test
-    void countOfANodeThatMayBeStuckIsNotShown() {
+    void countOfANodeThatMayBeStuckIsAnEstimate() {
         JailDistance jail = new JailDistance(ReportSketch.ADDRESS, "active", 200, 100, 50, 3, 248L, 60_000L, null);
         observe(PRESENT, NodeFacts.UNKNOWN);
         stands(jail);
@@ -219,7 +219,7 @@ class LostVotesTest {
         cluster.observed =
                 List.of(new ChainObservation(CHAIN, 200L, 600_000L, true, 201L, false, null, List.of(PRESENT)));
         stands(jail);
-        assertThat(cluster.line().slashing()).isNull();
+        assertThat(cluster.line().slashing().estimated()).isTrue();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import java.util.Optional;
 import static io.raftkms.consensus.message.Verdict.DEGRADED;
 import static io.raftkms.consensus.message.Verdict.DOWN;
 import static io.raftkms.consensus.message.Verdict.OK;
@@ -107,24 +108,19 @@ class OverviewTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"SIGNING", "PREPARED", "MOVED_OUT", "PAUSED", "NOT_CONFIGURED"})
     void everyOtherStateIsDown(ChainState state) {
-        assertThat(problemsOf(state))
-                .extracting(ProblemReport::severity, ProblemReport::state)
-                .containsExactly(tuple(DOWN, state.word()));
+        assertThat(severityOf(state)).contains(DOWN);
     }
 
     @Test
     void preparedChainIsNoProblemAndOneWithoutConfigurationIsNoOutage() {
-        assertThat(problemsOf(ChainState.PREPARED)).isEmpty();
-        assertThat(problemsOf(ChainState.NOT_CONFIGURED))
-                .extracting(ProblemReport::severity)
-                .containsExactly(DEGRADED);
+        assertThat(severityOf(ChainState.PREPARED)).isEmpty();
+        assertThat(severityOf(ChainState.NOT_CONFIGURED)).contains(DEGRADED);
     }
 
-    private static List<ProblemReport> problemsOf(ChainState state) {
-        ClusterReport report = new SampleCluster(1).report();
-        String json = AdminJson.text(report.chains().get(0)).replace("\"signing\"", "\"" + state.word() + "\"");
-        ChainStatus chain = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), ChainStatus.class);
-        return new Problems(report, List.of(chain)).all();
+    private static Optional<Verdict> severityOf(ChainState state) {
+        ChainEvidence chain = new SampleCluster(1).report().assessment().evidence().getFirst();
+        return Concerns.ofChain(chain, Optional.of(ChainTrouble.blocking(state, "a cause")), false)
+                .map(Concern::severity);
     }
 
     @Test
@@ -247,6 +243,6 @@ class OverviewTest {
                 .ofChain(CHAIN));
         assertThat(cluster.report().overview().problems())
                 .extracting(ProblemReport::code)
-                .containsExactly("node_absent", "RK-2515");
+                .containsExactly("RK-2515", "node_absent");
     }
 }

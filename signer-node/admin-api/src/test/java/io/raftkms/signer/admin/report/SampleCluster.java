@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.JailDistance;
@@ -139,6 +140,25 @@ public final class SampleCluster {
         JailDistance jail = new JailDistance("A6F4BC32", "missing", 7, 1000, 500, 31, 477L, 1000 * seconds, null);
         observed.add(new ChainObservation(chain, 7L, 100L, false, null, false, null, List.of(key)).with(List.of(jail)));
         return this;
+    }
+
+    /** The chain has its votes, and this record in x/slashing. */
+    public SampleCluster stands(String chain, String standing, long missed) {
+        Long block = standing.equals("active") ? 508 - missed : null;
+        JailDistance jail = new JailDistance("A6F4BC32", standing, 7, 1000, 500, missed, block, 60_000L, null);
+        observed.add(present(chain, 7).with(List.of(jail)));
+        return this;
+    }
+
+    public SampleCluster plansUpgrade(String chain, long newest, ChainUpgrade upgrade) {
+        observed.add(present(chain, newest).with(upgrade));
+        return this;
+    }
+
+    private static ChainObservation present(String chain, long newest) {
+        ChainObservation.KeyObservation key =
+                new ChainObservation.KeyObservation("A6F4BC32", true, 0.1, 100, 0, 0, 0, 0, false, 0, 0, 100);
+        return new ChainObservation(chain, newest, 100L, false, null, false, null, List.of(key));
     }
 
     public SampleCluster failRpc(String chain) {

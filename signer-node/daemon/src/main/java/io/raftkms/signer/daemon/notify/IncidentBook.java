@@ -2,7 +2,7 @@ package io.raftkms.signer.daemon.notify;
 
 import io.raftkms.signer.admin.api.ReportedIncident;
 import io.raftkms.signer.config.NotifyTarget;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,11 +23,11 @@ final class IncidentBook {
     /** An incident is kept for this long after its end, for targets that fail and for members that missed the end. */
     static final Duration KEPT = Duration.ofHours(6);
 
-    private final Clock clock;
+    private final InstantSource clock;
     private final Map<String, ReportedIncident> incidents = new LinkedHashMap<>();
     private long version;
 
-    IncidentBook(Clock clock) {
+    IncidentBook(InstantSource clock) {
         this.clock = clock;
     }
 

@@ -6,7 +6,7 @@ import io.raftkms.signer.admin.api.ReportedIncident.Message;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.config.NotifyTarget;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class IncidentRules {
             List.of(Concern.TOMBSTONED, Concern.JAILED, Concern.JAIL_AHEAD, Concern.LOW_ALLOWANCE);
 
     private final IncidentBook book;
-    private final Clock clock;
+    private final InstantSource clock;
     private final Function<Map<String, Long>, String> cost;
     private final TroubleAges ages = new TroubleAges();
 
@@ -53,7 +53,7 @@ final class IncidentRules {
     private final Map<String, Duration> absent = new HashMap<>();
 
     /** @param cost says how many blocks some chains have missed, each from a height on; may block */
-    IncidentRules(IncidentBook book, Clock clock, Function<Map<String, Long>, String> cost) {
+    IncidentRules(IncidentBook book, InstantSource clock, Function<Map<String, Long>, String> cost) {
         this.book = book;
         this.clock = clock;
         this.cost = cost;

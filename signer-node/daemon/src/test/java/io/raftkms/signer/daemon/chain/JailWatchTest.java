@@ -81,6 +81,76 @@ class JailWatchTest {
         assertThat(after(Duration.ZERO).map(JailDistance::jailBlock)).contains(29_001L);
     }
 
+    /** The last row has returned to the set with older misses, which leave the window before it ends. */
+    @ParameterizedTest
+    @CsvSource({"501, 998, true", "500, 998, false", "501, 50000, false"})
+    void tooManyMissesInTheFirstWindowMakeTheJailCertain(long missed, long counted, boolean certain) {
+        hasParameters("950000000000000000");
+        hasRecord(Fields.of(2, 19_000).concat(Fields.of(3, counted)).concat(Fields.of(6, missed)));
+        assertThat(after(Duration.ZERO)).isPresent();
+        height += 5;
+
+        JailDistance distance = after(Duration.ZERO).orElseThrow();
+
+        assertThat(distance.firstWindow()).isTrue();
+        assertThat(distance.certain()).isEqualTo(certain);
+        assertThat(distance.jailInMs()).isEqualTo((29_001 - height) * 6000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 600, 0, 0, false, jailed, false",
+        "true, -600, 0, 1, false, jailed, false",
+        "true, -600, 9, 0, false, active, false",
+        "true, -600, 0, 0, true, jailed, true",
+        "true, -600, 9, 0, true, active, true",
+        "false, -600, 0, 0, true, jailed, true",
+        "false, -600, 9, 0, true, inactive, true"
+    })
+    void jailIsJudgedApartFromTheSet(
+            boolean member,
+            long jailSeconds,
+            long counted,
+            long flag,
+            boolean consumer,
+            String standing,
+            boolean byProvider) {
+        hasParameters("950000000000000000");
+        inSet = member;
+        hasRecord(Fields.of(3, counted).concat(Fields.of(4, Fields.of(1, NOW.getEpochSecond() + jailSeconds))));
+        isInStaking(flag);
+        if (consumer) {
+            node.stores(new RpcQuestion(RpcMethod.CONSUMER_PORT, 0, 0), ByteString.copyFromUtf8("consumer"));
+        }
+
+        JailDistance distance = after(Duration.ZERO).orElseThrow();
+
+        assertThat(distance.standing()).isEqualTo(standing);
+        assertThat(distance.byProvider()).isEqualTo(byProvider);
+    }
+
+    @Test
+    void lastCountStaysWhileRpcFails() {
+        hasParameters("950000000000000000");
+        hasRecord(Fields.of(6, 31));
+        JailDistance last = after(Duration.ZERO).orElseThrow();
+        nanos.addAndGet(Duration.ofHours(1).toNanos());
+
+        KeyObservation key = new KeyObservation(ADDRESS, null, null, 100, 0, 0, 0, 0, false, 0, 0, 100);
+        ChainObservation down = new ChainObservation(
+                CHAIN, height, 3_600_000L, null, null, false, "refused", List.of(key), null, observation().nodes());
+
+        assertThat(watch.complete(down).slashing()).containsExactly(last);
+    }
+
+    private void isInStaking(long jailed) {
+        String operator = "CD".repeat(20);
+        node.stores(new RpcQuestion(RpcMethod.OPERATOR, 0, 0, ADDRESS), ByteString.fromHex(operator));
+        node.stores(
+                new RpcQuestion(RpcMethod.STAKING_RECORD, 0, 0, operator),
+                Fields.of(3, jailed).concat(Fields.of(4, 2)));
+    }
+
     @Test
     void chainThatAllowsEveryMissHasNoTimeToJail() {
         hasParameters("0");
@@ -187,17 +257,13 @@ class JailWatchTest {
         inSet = false;
         hasRecord(Fields.of(4, Fields.of(1, NOW.getEpochSecond() + jailSeconds)).concat(Fields.of(5, tombstoned)));
         if (jailedInStaking != null) {
-            String operator = "CD".repeat(20);
-            node.stores(new RpcQuestion(RpcMethod.OPERATOR, 0, 0, ADDRESS), ByteString.fromHex(operator));
-            node.stores(
-                    new RpcQuestion(RpcMethod.STAKING_RECORD, 0, 0, operator),
-                    Fields.of(3, jailedInStaking).concat(Fields.of(4, 2)));
+            isInStaking(jailedInStaking);
         }
         assertThat(watch.complete(observation()).slashing()).isEmpty();
 
         assertThat(after(Duration.ZERO))
                 .isEqualTo(Optional.ofNullable(standing)
-                        .map(word -> new JailDistance(ADDRESS, word, height, 10_000, 500, 0, null, null, until)));
+                        .map(word -> new JailDistance(ADDRESS, word, height, 10_000, 500, 0, null, null, until, false, false, false, jailedInStaking == null)));
     }
 
     private void hasParameters(String minSignedPerWindow) {

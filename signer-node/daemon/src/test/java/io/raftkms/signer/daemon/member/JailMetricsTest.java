@@ -36,6 +36,7 @@ class JailMetricsTest {
         assertThat(cluster.samples(SLASHING))
                 .containsExactlyInAnyOrder(
                         "raftkms_slashing_missed_blocks{chain=\"chain-1\"} 31",
+                        "raftkms_slashing_estimated{chain=\"chain-1\"} 0",
                         "raftkms_slashing_allowed_blocks{chain=\"chain-1\"} 50",
                         "raftkms_slashing_jail_seconds{chain=\"chain-1\"} 100",
                         "raftkms_slashing_standing{chain=\"chain-1\",standing=\"active\"} 1");
