@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param mark the position against which the rule refused the request; empty for other reasons
  */
 public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep> mark) {
+    private static final String HELD = "^held for \\d+ ms: ";
+
     public Reason {
         Objects.requireNonNull(code, "code");
         Objects.requireNonNull(sentence, "sentence");
@@ -49,9 +51,12 @@ public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep>
         return new Reason(code, sentence + words, mark);
     }
 
-    /** Returns the same reason for a request that timed out after being held for this long. */
+    /**
+     * Returns the same reason for a request that timed out after being held for this long. A relay holds a request while a
+     * member does, so the relay's time replaces that of the member.
+     */
     public Reason heldFor(Duration hold) {
-        return new Reason(code, "held for " + hold.toMillis() + " ms: " + sentence, mark);
+        return new Reason(code, "held for " + hold.toMillis() + " ms: " + sentence.replaceFirst(HELD, ""), mark);
     }
 
     /** Formats the reason for log lines: {@code SENTENCE [CODE]}. */

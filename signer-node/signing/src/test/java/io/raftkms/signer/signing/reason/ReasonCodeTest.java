@@ -8,6 +8,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.reason.Situation.Holder;
 import io.raftkms.signer.signing.reason.Situation.Request;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -146,5 +147,13 @@ class ReasonCodeTest {
                 new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")),
                 false,
                 Optional.empty());
+    }
+
+    @Test
+    void requestThatAMemberAndARelayHaveHeldNamesOneTime() {
+        Reason ofMember = ReasonCode.NO_LEADER.because("is known").heldFor(Duration.ofMillis(3900));
+
+        assertThat(ofMember.heldFor(Duration.ofSeconds(4)).sentence())
+                .isEqualTo("held for 4000 ms: no leader is known");
     }
 }
