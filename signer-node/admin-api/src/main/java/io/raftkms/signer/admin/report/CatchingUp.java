@@ -17,18 +17,50 @@ final class CatchingUp {
     private CatchingUp() {}
 
     static Optional<Problem> of(ClusterReport report) {
-        Optional<MemberPlace> own =
-                report.answering(report.self()).map(self -> self.facts().place());
-        boolean thawed = own.filter(MemberPlace::thawed).isPresent();
-        boolean young = report.assessment().connections().isYoung(report.self()) && report.leader() != null;
-        boolean catchesUp = (thawed && missesOthers(report))
-                || ((thawed || young)
-                        && own.filter(place -> isBehind(place, report)).isPresent());
+        boolean catchesUp = (isThawed(report) && missesOthers(report))
+                || (isFresh(report)
+                        && (isBehind(report, report.keys().size())
+                                || report.assessment().evidence().stream()
+                                        .filter(chain -> chain.isDefined()
+                                                && chain.keys().isEmpty())
+                                        .anyMatch(chain -> mayLackEnrolment(report, chain))));
         return catchesUp
                 ? Optional.of(ProblemKind.MEMBER_STARTING
                         .seen("member " + report.self() + " is catching up", "wait a few seconds")
                         .as(report.leader() == null ? Verdict.DOWN : Verdict.DEGRADED))
                 : Optional.empty();
+    }
+
+    /**
+     * Whether a chain without a key in the asked member's ledger may have one in the entries that the member has not applied.
+     * On a busy host, the replay of the log can take longer than the member counts as young.
+     */
+    static boolean mayLackEnrolment(ClusterReport report, ChainEvidence chain) {
+        if (!isFresh(report)) {
+            // A cluster without a key also writes an entry now and then.
+            return isBehind(report, report.keys().size() + 1);
+        }
+        // A leader becomes ready when it has applied the entries of earlier terms.
+        boolean leaderReplays = report.self().equals(report.leader())
+                && ChainState.NO_LEADER.word().equals(report.health().code());
+        // An enrolment is a single entry, so only votes excuse a lag.
+        boolean votes = report.assessment().evidence().stream().anyMatch(ChainEvidence::signs);
+        return chain.signs()
+                || leaderReplays
+                || isBehind(report, votes ? report.keys().size() : 0);
+    }
+
+    private static boolean isFresh(ClusterReport report) {
+        return isThawed(report)
+                || (report.assessment().connections().isYoung(report.self()) && report.leader() != null);
+    }
+
+    private static boolean isThawed(ClusterReport report) {
+        return ownPlace(report).filter(MemberPlace::thawed).isPresent();
+    }
+
+    private static Optional<MemberPlace> ownPlace(ClusterReport report) {
+        return report.answering(report.self()).map(self -> self.facts().place());
     }
 
     private static boolean missesOthers(ClusterReport report) {
@@ -39,11 +71,15 @@ final class CatchingUp {
                         .anyMatch(followed -> followed != null && !followed.equals(report.leader()));
     }
 
-    private static boolean isBehind(MemberPlace own, ClusterReport report) {
-        long tolerated =
-                own.appliedIndex() + (long) ENTRIES_PER_KEY * report.keys().size();
-        return report.answering().stream()
-                .map(member -> member.facts().place())
-                .anyMatch(other -> other != null && other.appliedIndex() > tolerated);
+    /** The member's own commit index shows a lag even if the other members answer too late. */
+    private static boolean isBehind(ClusterReport report, int votingKeys) {
+        long tolerated = (long) ENTRIES_PER_KEY * votingKeys;
+        return report.commitIndex() - report.appliedIndex() > tolerated
+                || ownPlace(report)
+                        .filter(own -> report.answering().stream()
+                                .map(member -> member.facts().place())
+                                .anyMatch(other ->
+                                        other != null && other.appliedIndex() - own.appliedIndex() > tolerated))
+                        .isPresent();
     }
 }

@@ -24,7 +24,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         }
         Inheritance inheritance = new Inheritance(report, chain);
         if (!inheritance.isAwaited()) {
-            return ChainTrouble.blocking(ChainState.PREPARED, ofPrepared().orElseGet(this::prepared));
+            return CatchingUp.mayLackEnrolment(report, chain)
+                    ? unknown()
+                    : ChainTrouble.blocking(ChainState.PREPARED, ofPrepared().orElseGet(this::prepared));
         }
         Problem why = inheritance.why();
         return ChainTrouble.blocking(
@@ -33,6 +35,16 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         .map(lacking ->
                                 chain.held().isEmpty() ? lacking.with(inheritance.orGiveUp(lacking.advice())) : lacking)
                         .orElse(why));
+    }
+
+    /** The chain has the state that it has on any member whose ledger is old. */
+    private ChainTrouble unknown() {
+        return ChainTrouble.blocking(
+                ChainState.NO_LEADER,
+                ProblemKind.MEMBER_STARTING.seen(
+                        "member " + report.self() + " is behind the leader's log, and does not know yet whether chain "
+                                + chain.id() + " is enrolled",
+                        "wait a few seconds, or ask another member"));
     }
 
     /** Every member needs the key before the chain can come in. Puts that step first; empty if every member has the key. */

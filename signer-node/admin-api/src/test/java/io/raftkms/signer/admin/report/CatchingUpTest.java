@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CatchingUpTest {
@@ -37,6 +38,45 @@ class CatchingUpTest {
 
         cluster.thawed = false;
         assertThat(cluster.steps()).contains("START_MEMBER");
+    }
+
+    @Test
+    void chainIsNotPreparedOnAMemberWhoseReplayTakesLong() {
+        cluster.reachHere = openFor(600_000);
+        cluster.appliedHere = 3;
+
+        assertThat(cluster.line().chainState()).isNotEqualTo(ChainState.PREPARED);
+        assertThat(cluster.report().overview().headline()).doesNotContain("prepared");
+        assertThat(cluster.steps()).isEmpty();
+
+        cluster.appliedHere = 56;
+        assertThat(cluster.line().chainState()).isEqualTo(ChainState.PREPARED);
+    }
+
+    @Test
+    void ownCommitIndexShowsTheLagWhileTheOthersAreSilent() {
+        cluster.reachHere = openFor(2_000);
+        cluster.silent.addAll(List.of("b", "c"));
+        cluster.committed = 90;
+
+        assertCatchesUp();
+        assertThat(cluster.line().chainState()).isNotEqualTo(ChainState.PREPARED);
+    }
+
+    @Test
+    void chainThatSignsElsewhereIsNotPreparedOnARestartedMember() {
+        cluster.reachHere = openFor(2_000);
+        cluster.relays.put("r", ReportSketch.link("tcp://10.0.0.5:26658", "9/0/precommit", 100L, null));
+
+        assertCatchesUp();
+    }
+
+    @Test
+    void restartedLeaderKnowsNoChainAsPreparedUntilItIsReady() {
+        cluster.reachHere = openFor(2_000);
+        cluster.health = ClusterHealth.of(Optional.of(ChainState.NO_LEADER.seen("the leader is not ready", "wait")));
+
+        assertCatchesUp();
     }
 
     private void assertCatchesUp() {

@@ -46,6 +46,8 @@ final class ReportSketch {
     boolean removed;
     boolean thawed;
     long appliedHere = 57;
+    long committed = 57;
+    ClusterHealth health = SampleHealth.HEALTHY;
     ReachFacts reachHere;
 
     /** The ledger's entry for the key. */
@@ -107,12 +109,12 @@ final class ReportSketch {
                 "a",
                 "a",
                 3,
-                57,
+                committed,
                 57,
                 members.stream().map(this::member).toList(),
                 keys,
                 List.of(),
-                SampleHealth.HEALTHY,
+                health,
                 null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }
