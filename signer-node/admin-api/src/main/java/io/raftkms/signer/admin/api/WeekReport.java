@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -71,7 +72,12 @@ public record WeekReport(
             String explanation,
             List<Loss> chains) {}
 
-    /** One chain's share of an incident, between two heights. {@code time}, {@code durationMs} and {@code ongoing} are its own. */
+    /**
+     * One chain's share of an incident, between two heights. {@code time}, {@code durationMs} and {@code ongoing} are its own.
+     *
+     * @param cause that of most of this chain's losses; absent if it is the incident's
+     * @param explanation of this chain's losses alone; absent if it is the incident's
+     */
     public record Loss(
             String chainId,
             long from,
@@ -81,5 +87,7 @@ public record WeekReport(
             long notSeen,
             String time,
             long durationMs,
-            boolean ongoing) {}
+            boolean ongoing,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cause,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String explanation) {}
 }

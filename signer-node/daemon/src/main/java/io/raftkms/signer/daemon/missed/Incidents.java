@@ -49,6 +49,16 @@ final class Incidents {
 
     private record Day(long number, String kind) {}
 
+    /** What some losses have cost, and why. The names are those of {@link WeekReport.Incident}. */
+    private record Account(
+            MissRun sum,
+            String cause,
+            Map<String, Long> causes,
+            List<String> reasons,
+            @Nullable String code,
+            @Nullable String part,
+            String explanation) {}
+
     private static final class Group {
         final List<Hit> hits = new ArrayList<>(1);
         MissRun sum;
@@ -178,6 +188,31 @@ final class Incidents {
     }
 
     private static WeekReport.Incident row(List<Hit> hits, boolean scattered) {
+        Account all = account(hits);
+        MissRun sum = all.sum();
+        Map<String, List<Hit>> byChain =
+                hits.stream().collect(Collectors.groupingBy(Hit::chainId, TreeMap::new, Collectors.toList()));
+        return new WeekReport.Incident(
+                time(sum.startMs()),
+                sum.endMs() - sum.startMs(),
+                !scattered && hits.stream().anyMatch(Hit::ongoing),
+                scattered,
+                sum.blocks(),
+                sum.proposals(),
+                sum.notSeen(),
+                all.cause(),
+                all.causes(),
+                all.reasons(),
+                all.code(),
+                all.part(),
+                all.explanation(),
+                byChain.values().stream()
+                        .map(ofChain -> loss(ofChain, scattered, all))
+                        .sorted(Comparator.comparingLong(loss -> -loss.blocks()))
+                        .toList());
+    }
+
+    private static Account account(List<Hit> hits) {
         List<MissRun> runs = hits.stream().map(Hit::run).toList();
         MissRun sum = runs.stream().reduce(MissRun::plus).orElseThrow();
         String cause = ranked(runs, run -> Stream.of(run.cause())).get(0);
@@ -190,22 +225,8 @@ final class Incidents {
                 .filter(run -> run.blocks() > 0)
                 .collect(Collectors.toMap(MissRun::cause, MissRun::blocks, Long::sum, TreeMap::new));
         List<String> explained = reasons.stream().limit(EXPLAINED_REASONS).toList();
-        return new WeekReport.Incident(
-                time(sum.startMs()),
-                sum.endMs() - sum.startMs(),
-                !scattered && hits.stream().anyMatch(Hit::ongoing),
-                scattered,
-                sum.blocks(),
-                sum.proposals(),
-                sum.notSeen(),
-                cause,
-                causes,
-                reasons,
-                code,
-                part,
-                new Miss(Miss.BLOCK, sum.from(), sum.to(), null, cause, explained, code, part, null).explanation()
-                        + otherCauses(causes, cause),
-                losses(hits, scattered));
+        Miss typical = new Miss(Miss.BLOCK, sum.from(), sum.to(), null, cause, explained, code, part, null);
+        return new Account(sum, cause, causes, reasons, code, part, typical.explanation() + otherCauses(causes, cause));
     }
 
     private static String otherCauses(Map<String, Long> causes, String main) {
@@ -216,26 +237,22 @@ final class Incidents {
         return others.isEmpty() ? "" : "; other causes: " + others;
     }
 
-    private static List<WeekReport.Loss> losses(List<Hit> hits, boolean scattered) {
-        Map<String, MissRun> byChain =
-                hits.stream().collect(Collectors.toMap(Hit::chainId, Hit::run, MissRun::plus, TreeMap::new));
-        Set<String> ongoing = hits.stream()
-                .filter(hit -> !scattered && hit.ongoing())
-                .map(Hit::chainId)
-                .collect(Collectors.toSet());
-        List<WeekReport.Loss> losses = new ArrayList<>();
-        byChain.forEach((id, run) -> losses.add(new WeekReport.Loss(
-                id,
-                run.from(),
-                run.to(),
-                run.blocks(),
-                run.proposals(),
-                run.notSeen(),
-                time(run.startMs()),
-                run.endMs() - run.startMs(),
-                ongoing.contains(id))));
-        losses.sort(Comparator.comparingLong(loss -> -loss.blocks()));
-        return losses;
+    /** A hundred incidents of 400 chains would be megabytes of equal words, so only those that differ are sent. */
+    private static WeekReport.Loss loss(List<Hit> ofChain, boolean scattered, Account incident) {
+        Account own = account(ofChain);
+        MissRun sum = own.sum();
+        return new WeekReport.Loss(
+                ofChain.getFirst().chainId(),
+                sum.from(),
+                sum.to(),
+                sum.blocks(),
+                sum.proposals(),
+                sum.notSeen(),
+                time(sum.startMs()),
+                sum.endMs() - sum.startMs(),
+                !scattered && ofChain.stream().anyMatch(Hit::ongoing),
+                own.cause().equals(incident.cause()) ? null : own.cause(),
+                own.explanation().equals(incident.explanation()) ? null : own.explanation());
     }
 
     /** The words of these runs, the costliest first. */

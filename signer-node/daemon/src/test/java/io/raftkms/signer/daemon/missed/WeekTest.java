@@ -96,6 +96,21 @@ class WeekTest {
     }
 
     @Test
+    void eachChainOfAnIncidentHasItsOwnCause() throws IOException {
+        for (int chain = 1; chain <= 3; chain++) {
+            MissReason reason = chain == 3 ? MissReason.NOT_OBSERVED : MissReason.NO_LEADER;
+            store("a", pages(chain, 1, HOUR, during(600, 30, reason)));
+        }
+
+        Incident incident = report(3).incidents().getFirst();
+
+        assertThat(incident.explanation()).contains("other causes");
+        assertThat(incident.chains()).extracting(WeekReport.Loss::cause).containsExactly(null, null, "unknown");
+        assertThat(incident.chains())
+                .allSatisfy(loss -> assertThat(loss.explanation()).isNotBlank().doesNotContain("other causes"));
+    }
+
+    @Test
     void aNewMemberShowsTheWeekOfTheOthers() throws IOException {
         List<BlockPage> pages = pages(1, 6, 3 * HOUR, during(HOUR, 60, MissReason.NODE_DOWN));
         store("b", pages);

@@ -177,7 +177,7 @@ class ChainMissedCommandTest {
                 null,
                 "a long explanation ".repeat(9),
                 ids.stream()
-                        .map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false))
+                        .map(id -> new WeekReport.Loss(id, 1, 2, 2, 0, 0, TIME, 1000, false, null, null))
                         .toList());
     }
 
