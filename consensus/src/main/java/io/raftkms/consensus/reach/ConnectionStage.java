@@ -49,6 +49,11 @@ public enum ConnectionStage {
         return this == NO_ROUTE || this == SILENT || this == REFUSED || this == CLOSED;
     }
 
+    /** Whether a lack of processor time at either end looks like this. These stages are all time-outs. */
+    boolean fitsStarvedHost() {
+        return this == SILENT || this == STALLED || this == LARGE_PACKETS_LOST || this == NOT_READY;
+    }
+
     /** Whether the process on the port has shown that it runs, and that it is a member of this cluster. */
     boolean showsRunningMember() {
         return switch (this) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,12 +23,20 @@ public final class Diagnoses {
     private final List<ConnectionDiagnosis> all;
     private final List<ConnectionDiagnosis> faults;
     private final Predicate<MemberPort> running;
+    private final Predicate<String> starved;
+
+    /** For a caller that does not know the load of any host. */
+    public Diagnoses(List<ConnectionDiagnosis> seen, Predicate<MemberPort> running) {
+        this(seen, running, _ -> false);
+    }
 
     /**
      * @param seen may include connections that work, which show that their member runs
      * @param running whether there is other evidence that the member of a port runs
+     * @param starved whether the host of the member with this name has no processor time left
      */
-    public Diagnoses(List<ConnectionDiagnosis> seen, Predicate<MemberPort> running) {
+    public Diagnoses(List<ConnectionDiagnosis> seen, Predicate<MemberPort> running, Predicate<String> starved) {
+        this.starved = starved;
         this.all = List.copyOf(seen);
         this.running = running;
         this.faults = all.stream()
@@ -96,7 +105,28 @@ public final class Diagnoses {
                         one.stage().fitsStoppedMember() ? "" : one.to().owner()))) {
             advice = Advice.of(advice, advice.equals(Advice.NONE) ? "" : ". Also: ", advice(alike));
         }
-        return advice;
+        List<String> starvedEnds = faults.stream()
+                .filter(one -> one.stage().fitsStarvedHost())
+                .flatMap(one -> Stream.concat(Stream.of(one.from()), one.to().member().stream()))
+                .filter(starved)
+                .toList();
+        return loadFirst(starvedEnds, advice);
+    }
+
+    /**
+     * A host without processor time makes calls time out, whatever the network does. So its load comes before other advice.
+     *
+     * @param starved the members on such hosts; may be empty
+     */
+    public static Advice loadFirst(List<String> starved, Advice otherwise) {
+        if (starved.isEmpty()) {
+            return otherwise;
+        }
+        return Advice.of(
+                "no processor time is left on the host of " + listed(starved, name -> name)
+                        + ", so calls time out although the members may be running. Stop other work there, or add"
+                        + " processors. Only if the problem outlasts the load: ",
+                otherwise);
     }
 
     private Advice advice(List<ConnectionDiagnosis> alike) {

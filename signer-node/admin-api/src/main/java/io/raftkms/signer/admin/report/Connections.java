@@ -76,6 +76,20 @@ public final class Connections {
                                 .isPresent());
     }
 
+    /** Whether the member says that its host has no processor time left. */
+    boolean isStarved(String name) {
+        return named(name)
+                .flatMap(Connections::reach)
+                .filter(ReachFacts::starved)
+                .isPresent();
+    }
+
+    /** For time-outs that no probe explains: puts the load of every starved host before this advice. */
+    Advice loadFirst(Advice otherwise) {
+        return Diagnoses.loadFirst(
+                members.stream().map(Member::name).filter(this::isStarved).toList(), otherwise);
+    }
+
     /** Whether the member has only just opened its ports, and no connection of it is known to fail. */
     boolean isStarting(String name) {
         return around(name).isEmpty() && isYoung(name);
@@ -177,7 +191,7 @@ public final class Connections {
                 .toList();
     }
 
-    /** Adds every fault to the cause. Without any fault or missing member, the advice is left as it is. */
+    /** Adds every fault to the cause. Without any fault or missing member, only a starved host changes the advice. */
     Problem explain(Problem why) {
         Diagnoses all =
                 judged(members.stream().flatMap(target -> seen(target).stream()).toList());
@@ -185,7 +199,7 @@ public final class Connections {
                 .filter(name -> named(name).map(this::to).orElseThrow().isEmpty())
                 .toList();
         if (all.isEmpty()) {
-            return unexplained.isEmpty() ? why : why.with(unprobed(unexplained));
+            return why.with(loadFirst(unexplained.isEmpty() ? why.advice() : unprobed(unexplained)));
         }
         return why.and(
                 "; " + all.sentence(),
@@ -204,7 +218,7 @@ public final class Connections {
     }
 
     private Diagnoses judged(List<ConnectionDiagnosis> seen) {
-        return new Diagnoses(seen, port -> port.member().filter(this::runs).isPresent());
+        return new Diagnoses(seen, port -> port.member().filter(this::runs).isPresent(), this::isStarved);
     }
 
     private List<ConnectionDiagnosis> seen(Member target) {

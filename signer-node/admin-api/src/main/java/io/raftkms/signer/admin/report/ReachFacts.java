@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param troubles empty while all connections work
  * @param unreached the members that are not known to answer it on Raft's own channels; absent from the JSON if there is
  *     none
+ * @param starved whether its host has had no processor time left for several seconds; absent from the JSON if false
  */
 @NullMarked
 public record ReachFacts(
@@ -24,11 +25,22 @@ public record ReachFacts(
         @Nullable Long raftOpenMs,
         Map<String, Long> heardMs,
         List<Trouble> troubles,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unreached) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unreached,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starved) {
     public ReachFacts {
         heardMs = Objects.requireNonNullElse(heardMs, Map.of());
         troubles = Objects.requireNonNullElse(troubles, List.of());
         unreached = Objects.requireNonNullElse(unreached, List.of());
+    }
+
+    /** The facts of a member whose host has processor time left. */
+    public ReachFacts(
+            long peerOpenMs,
+            @Nullable Long raftOpenMs,
+            Map<String, Long> heardMs,
+            List<Trouble> troubles,
+            List<String> unreached) {
+        this(peerOpenMs, raftOpenMs, heardMs, troubles, unreached, false);
     }
 
     /**

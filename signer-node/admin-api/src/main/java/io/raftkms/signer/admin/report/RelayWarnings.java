@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.RelayIdentity;
 import java.util.List;
@@ -73,8 +74,13 @@ final class RelayWarnings {
         // The status advises no firewall rule for a host that only the relay names.
         Problem problem = ProblemKind.CONNECTION.seen(
                 named.sentence(),
-                "To fix this: ",
-                there.isEmpty() ? examine : named.advice(there.stream().allMatch(connections::runs)));
+                there.isEmpty()
+                        ? examine
+                        : new Diagnoses(
+                                        List.of(named),
+                                        _ -> there.stream().allMatch(connections::runs),
+                                        connections::isStarved)
+                                .advice());
         return there.stream()
                 .filter(name -> !connections.runs(name))
                 .findFirst()

@@ -83,8 +83,35 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
         Problem why = ChainState.UNANSWERED.because(
                 unanswered + ": " + code.summary(),
                 unanswered + ": " + request.sentence(),
-                request.advice(situation(link.holder())));
+                afterNoAnswer(request, link.holder()));
         return Optional.of(new ChainTrouble(ChainState.UNANSWERED, false, Optional.of(code), why));
+    }
+
+    /** The table of reasons cannot know that the members run, or that their hosts are starved. */
+    private Advice afterNoAnswer(UnsignedRequests request, Holder holder) {
+        Connections connections = report.assessment().connections();
+        Advice general = request.advice(situation(holder));
+        boolean majorityRuns =
+                2 * connections.missing().size() < report.members().size();
+        return switch (request.reasonCode()) {
+            case MEMBERS_UNREACHABLE ->
+                connections.loadFirst(
+                        majorityRuns
+                                ? Advice.of("a majority of the members is running, so check the load on their hosts and"
+                                        + " on the host of " + holder + ". If it is low, allow connections to their"
+                                        + " peer ports from " + holder)
+                                : general);
+            case NO_LEADER ->
+                connections.loadFirst(
+                        majorityRuns
+                                ? Advice.of(
+                                        "a majority of the members is running, so check the load on their hosts, and"
+                                                + " test their ports: ",
+                                        Remedy.run("doctor").asOptional())
+                                : general);
+            case LEADER_UNREACHABLE, NOT_COMMITTED, TOO_LATE -> connections.loadFirst(general);
+            default -> general;
+        };
     }
 
     /** What to do about a refusal. */

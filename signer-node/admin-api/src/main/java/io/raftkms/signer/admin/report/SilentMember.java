@@ -21,7 +21,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
         Connections connections = report.assessment().connections();
         Diagnoses seen = connections.to(member);
         String silence = "no answer from " + member.address() + (seen.isEmpty() ? "" : "; " + seen.sentence());
-        Advice start = cure(seen);
+        Advice start = seen.isEmpty() ? connections.loadFirst(cure(seen)) : cure(seen);
         Optional<ClusterReport.Member> added = report.answering().stream()
                 .filter(one -> one.facts().arrival() != null)
                 .filter(one -> !member.listener() && report.voters().size() % 2 == 0)

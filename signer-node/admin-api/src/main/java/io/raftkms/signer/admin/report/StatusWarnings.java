@@ -66,7 +66,7 @@ final class StatusWarnings {
     private void ofConnectionsTo(ClusterReport.Member member) {
         Diagnoses seen = connections.to(member);
         if (!seen.isEmpty()) {
-            warnings.add(ProblemKind.CONNECTION.seen(seen.sentence(), "To fix this: ", seen.advice()));
+            warnings.add(ProblemKind.CONNECTION.seen(seen.sentence(), seen.advice()));
         }
     }
 

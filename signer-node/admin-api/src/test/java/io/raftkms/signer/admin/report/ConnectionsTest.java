@@ -8,7 +8,10 @@ import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.report.ReachFacts.Trouble;
+import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,5 +320,54 @@ class ConnectionsTest {
         cluster.cutOff().reach("a", fine(LONG, 500L));
 
         assertThat(problems()).extracting(ProblemReport::code).containsExactly("member_starting");
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = ConnectionStage.class,
+            names = {"SILENT", "STALLED", "LARGE_PACKETS_LOST", "NOT_READY"})
+    void starvedHostComesBeforeTheNetwork(ConnectionStage stage) {
+        cluster.lose("c").hang().reach("a", starved(failing(LONG, peer(stage))));
+
+        assertThat(problems().getFirst().next()).startsWith("no processor time is left on the host of a,");
+        assertThat(NotReady.noLeader("a", cluster.report().members(), true).next())
+                .startsWith("no processor time is left on the host of a,");
+    }
+
+    @Test
+    void starvedHostDoesNotExplainARefusedConnection() {
+        cluster.lose("c").hang().reach("a", starved(failing(LONG, peer(ConnectionStage.REFUSED))));
+
+        assertThat(problems().getFirst().next()).startsWith("on its host, run systemctl start raftkms");
+    }
+
+    @Test
+    void relayThatGetsNoAnswerBringsNoAdviceToStartRunningMembers() {
+        ReportSketch sketch = new ReportSketch();
+        sketch.keys.add(ReportSketch.key(new LedgerReport.Mark(8, 0, "precommit"), 9, "active", false, false));
+        UnsignedRequests unanswered = new UnsignedRequests(
+                "members_unreachable", "no member answers", "vote", false, 2, 100, "9/0/prevote", null, false, null);
+        sketch.relays.put(
+                "r",
+                new LinkFactsBuilder(ReportSketch.CHAIN, "tcp://10.0.0.5:26658", "admitted")
+                        .reasons(new LinkReasons(null, unanswered, null, null, null))
+                        .build());
+        assertThat(sketch.line().next())
+                .startsWith("a majority of the members is running")
+                .doesNotContain("start");
+
+        sketch.reachHere = starved(fine(LONG, LONG));
+        assertThat(sketch.line().next()).startsWith("no processor time is left on the host of a,");
+    }
+
+    @Test
+    void adviceForAConnectionHasNoLabelOfItsOwn() {
+        cluster.reach("b", failing(LONG, peer(ConnectionStage.SILENT))).reach("c", fine(LONG, LONG));
+
+        assertThat(problems().getFirst().next()).startsWith("c is running");
+    }
+
+    private static ReachFacts starved(ReachFacts own) {
+        return new ReachFacts(own.peerOpenMs(), own.raftOpenMs(), own.heardMs(), own.troubles(), own.unreached(), true);
     }
 }

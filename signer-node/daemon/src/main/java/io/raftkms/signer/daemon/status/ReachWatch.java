@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 public final class ReachWatch {
     /** Between two probes of one member. */
     static final Duration PAUSE = Duration.ofSeconds(3);
+
+    /** The start of a program saturates a small host for a moment, which explains no lasting fault. */
+    static final Duration STARVED = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(ReachWatch.class);
 
@@ -63,18 +67,33 @@ public final class ReachWatch {
 
     private final Function<MemberPort, CompletableFuture<ConnectionDiagnosis>> probe;
     private final LongSupplier nanoTime;
+    private final BooleanSupplier saturated;
     private final long startedNanos;
     private final Map<Member, Episode> episodes = new HashMap<>();
     private final Map<MemberId, Long> heardNanos = new HashMap<>();
     private final Map<MemberId, String> failures = new HashMap<>();
     private final Map<MemberId, String> diskWarnings = new HashMap<>();
     private OptionalLong raftStartedNanos = OptionalLong.empty();
+    private long lastSpareNanos;
 
-    /** @param probe must return at once, and never fail */
+    /** A watch that does not know the load of its host. */
     public ReachWatch(Function<MemberPort, CompletableFuture<ConnectionDiagnosis>> probe, LongSupplier nanoTime) {
+        this(probe, nanoTime, () -> false);
+    }
+
+    /**
+     * @param probe must return at once, and never fail
+     * @param saturated whether the host has had no processor time left since the last question
+     */
+    public ReachWatch(
+            Function<MemberPort, CompletableFuture<ConnectionDiagnosis>> probe,
+            LongSupplier nanoTime,
+            BooleanSupplier saturated) {
+        this.saturated = saturated;
         this.probe = probe;
         this.nanoTime = nanoTime;
         this.startedNanos = nanoTime.getAsLong();
+        this.lastSpareNanos = startedNanos;
     }
 
     /** The time for which a member shows one symptom. */
@@ -196,6 +215,9 @@ public final class ReachWatch {
         if (raftRuns && raftStartedNanos.isEmpty()) {
             raftStartedNanos = OptionalLong.of(now);
         }
+        if (!saturated.getAsBoolean()) {
+            lastSpareNanos = now;
+        }
         Map<String, Long> heard = new TreeMap<>();
         heardNanos.forEach((member, at) -> heard.merge(member.name(), millis(now - at), Math::min));
         return new ReachFacts(
@@ -206,7 +228,8 @@ public final class ReachWatch {
                         .filter(entry -> !entry.getValue().seen.isEmpty())
                         .map(entry -> trouble(entry.getKey(), entry.getValue(), now))
                         .toList(),
-                unreached.stream().map(other -> other.id().name()).toList());
+                unreached.stream().map(other -> other.id().name()).toList(),
+                now - lastSpareNanos >= STARVED.toNanos());
     }
 
     private static ReachFacts.Trouble trouble(Member member, Episode episode, long now) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class ReachWatchTest {
@@ -147,5 +148,18 @@ class ReachWatchTest {
 
         shows(Symptom.NO_ANSWER, ReachWatch.PAUSE.toSeconds());
         assertThat(troubles().get(0).ports()).extracting(ProbedPort::stage).containsOnly("large_packets_lost");
+    }
+
+    @Test
+    void hostIsStarvedOnlyWhileItStaysSaturated() {
+        AtomicBoolean saturated = new AtomicBoolean(true);
+        ReachWatch loaded = new ReachWatch(_ -> new CompletableFuture<>(), () -> nanos, saturated::get);
+        assertThat(loaded.facts(true, List.of()).starved()).isFalse();
+
+        nanos += ReachWatch.STARVED.toNanos();
+        assertThat(loaded.facts(true, List.of()).starved()).isTrue();
+
+        saturated.set(false);
+        assertThat(loaded.facts(true, List.of()).starved()).isFalse();
     }
 }
