@@ -35,7 +35,7 @@ export async function checkKeyboard(page, { status, week }, check) {
   await check('a record that catches up keeps its count, and blames no RPC', async () => {
     week.chains[30].record = { state: 'catching_up', age_ms: 200_000, problem: null };
     renewWeek();
-    await tile('chain-30').getByText('1,410 missed, catching up').waitFor();
+    await tile('chain-30').getByText('1,410 missed, record catching up').waitFor();
     return !(await page.locator('#stopped').isVisible());
   });
   await check('a chosen chain has its own time and length in a longer incident, with the time zone', async () => {
@@ -52,6 +52,31 @@ export async function checkKeyboard(page, { status, week }, check) {
   await check('"Show all chains" ends the filter too, and keeps the focus', async () => {
     await page.locator('#all-chains').press('Enter');
     return (await page.locator('#tiles button').count()) === 40 && (await focusedChain()) === 'chain-30';
+  });
+  await check('Enter on a tile leads to its incidents, and the next Tab to the way back', async () => {
+    await tile('chain-0').press('Enter');
+    await page.locator('#incidents-title:focus', { hasText: 'chain-0' }).waitFor();
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    return (await focusedChain()) === 'chain-0' && new URL(page.url()).hash === '';
+  });
+  await check('a change of the address chooses a chain, or says that there is none', async () => {
+    const visit = hash => page.evaluate(value => (location.hash = value), hash);
+    await visit('chain=chain-5');
+    await page.locator('#incidents-title', { hasText: /^Incidents of chain-5$/ }).waitFor();
+    await visit('chain=absent');
+    await page.locator('#no-match', { hasText: 'absent' }).waitFor();
+    await visit('');
+    await page.locator('#no-match').waitFor({ state: 'hidden' });
+    return (await page.locator('#incidents-title').textContent()) === 'Incidents';
+  });
+  await check('the way back to all chains stays when the week is folded', async () => {
+    const fold = open => page.locator('#past').evaluate((past, value) => (past.open = value), open);
+    await tile('chain-5').press('Enter');
+    await fold(false);
+    await page.locator('#every-chain').press('Enter');
+    await fold(true);
+    return (await page.locator('#chains tbody th').count()) === 12 && page.locator('#chains-title:focus').isVisible();
   });
   await check('a filter without a match, and a part of the links, say so', async () => {
     const links = await page.locator('#links-note').textContent();

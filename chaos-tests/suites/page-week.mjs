@@ -1,5 +1,6 @@
 // Called by page.mjs. These checks replace the member's answers with the week of forty chains. They need no running member.
 import { writeFileSync } from 'node:fs';
+import { until } from './page-checks.mjs';
 import { checkKeyboard } from './page-keyboard.mjs';
 
 const PERIODS = 29;
@@ -44,6 +45,7 @@ function fortyChains({ status }) {
     incident(['chain-8'], {}, { blocks: 999 }),
     incident(['chain-9'], {}, { ongoing: true }),
   ];
+  Object.assign(incidents[0].chains[1], { cause: 'relay', explanation: 'the relay was silent' });
   return {
     status: {
       ...status,
@@ -98,8 +100,8 @@ export async function checkWeek(page, sample, check, screenshots) {
   }
   await check('the end of a long name stays visible', async () => {
     const long = tile(IDS[39]);
-    const [end, count] = await Promise.all([/-39$/, /missed$/].map(text => long.getByText(text).boundingBox()));
-    return end.width > 0 && end.x + end.width <= count.x;
+    const [end, whole] = await Promise.all([long.getByText(/-39$/), long].map(one => one.boundingBox()));
+    return end.width > 0 && end.x + end.width <= whole.x + whole.width;
   });
   await check('a week shows how bad each period was', async () => {
     const levels = await tile('chain-0')
@@ -108,15 +110,25 @@ export async function checkWeek(page, sample, check, screenshots) {
     return levels.length === PERIODS && levels.slice(0, 4).join() === 'clean,few,many,partly';
   });
   await check('older incidents are folded, except the worst and those that go on', async () => {
+    status.chains[9].code = 'missed_blocks';
+    await rows.filter({ hasText: 'ongoing' }).waitFor();
     const folded = (await rows.count()) === 8 && (await cells(7)).includes('ongoing');
     await page.locator('#all-incidents').click();
     return folded && (await rows.count()) === week.incidents.length;
+  });
+  await check('an incident ends when the status says that its chain is fine, even if the week is older', async () => {
+    status.chains[9].code = null;
+    await rows.filter({ hasText: 'ongoing' }).waitFor({ state: 'detached' });
+    return true;
   });
   await check('a click on a chain shows only its incidents and blocks', async () => {
     await tile('chain-1').click();
     const listed = await page.locator('#chains tbody th').allTextContents();
     return listed.join() === 'chain-1' && (await rows.count()) === 1 && (await cells(0)).includes('|5|1|');
   });
+  await check('the incident of a chosen chain has the cause of that chain', async () =>
+    (await cells(0)).endsWith('|relay or network|the relay was silent'),
+  );
   await check('the chosen chain outlasts a reload', async () => {
     await page.reload();
     await page.locator('#incidents-title', { hasText: 'Incidents of chain-1' }).waitFor();
@@ -131,14 +143,50 @@ export async function checkWeek(page, sample, check, screenshots) {
     return texts.every(text => text.includes('unknown')) && (await rows.count()) === week.incidents.length;
   });
   await checkKeyboard(page, { status, week }, check);
+  await check('a chain at risk comes first, in the order of the member, with words and its count', async () => {
+    const usual = status.chains;
+    const slashing = { standing: 'active', missed: 130, allowed: 500, sentence: '130 of 500 allowed blocks missed' };
+    const risky = [
+      { ...usual[39], at_risk: true, slashing, upgrade: { sentence: 'v2 at block 900' } },
+      { ...usual[38], at_risk: true, missed_blocks: 96, checked_blocks: 100 },
+    ];
+    const problem = { verdict: 'DEGRADED', chain_id: null, member: null, cause: 'few are left', next: 'wait' };
+    const nth = (place, hasText) => page.locator(`#tiles > :nth-child(${place})`, { hasText }).waitFor();
+    status.chains = [...risky, ...usual.slice(0, 38)];
+    status.overview.problems = risky.map(chain => ({ ...problem, group: 'low', subject: { chain: chain.chain_id } }));
+    try {
+      await nth(1, /-39signing, at risk: 130 missed, 500 allowed/);
+      await nth(2, /-38signing, at risk: 96 of 100 missed/);
+      await page.locator('#problems', { hasText: /-39few are leftTo do: waitLikewise 1 more: \S+-38/ }).waitFor();
+      const first = await page.locator('#chains tbody tr:nth-child(-n + 2)').allTextContents();
+      return /-39signing, at risk.*Slashing: 130 of 500.*Upgrade: v2 at block 900/s.test(first.join());
+    } finally {
+      status.chains = usual;
+      status.overview.problems = [];
+    }
+  });
+  await check('a long state takes no room from the name, at 1280 pixels', async () => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const count = tile('chain-30').getByText('1,410 missed, record catching up');
+    await count.waitFor();
+    const head = tile('chain-30').locator('span > span').first();
+    return head.evaluate(name => name.scrollWidth <= name.clientWidth);
+  });
+  await check('the age of the record advances between two answers', async () => {
+    const seconds = async () => Number(/at most ([\d.]+) s old/.exec(await page.locator('#record').innerText())[1]);
+    // Every answer says 3 s.
+    return until('higher age', 30_000, async () => (await seconds()) >= 5 || null);
+  });
   await check('a stopped record comes before the weeks, with its age and the problem', async () => {
     const before = await page.locator('#record').innerText();
     Object.assign(status.chains[0], { state: 'waiting_for_node', label: 'waiting for its node', signs: false });
     week.chains[0].record = { state: 'stopped', age_ms: 20_000, problem: 'the node is down' };
-    const warning = page.locator('#stopped', { hasText: /chain-0 stopped 20 s ago.*the node is down/ });
+    const warning = page.locator('#stopped', { hasText: /chain-0 stopped [23]\d s ago.*the node is down/ });
+    week.chains[4].record = week.chains[0].record;
+    const count = await tile('chain-4').filter({ hasText: '205 missed, ' }).innerText();
     const above = (await warning.boundingBox()).y < (await tile('chain-0').boundingBox()).y;
     await page.screenshot({ path: `${screenshots}/week-stopped.png`, caret: 'initial' });
-    return above && before.includes('3 s old');
+    return above && /at most [\d.]+ s old/.test(before) && count.includes('later blocks unknown');
   });
   await check('the last period of a stopped record is only partly seen', async () => {
     const level = (id, at) => tile(id).locator('[data-level]').nth(at).getAttribute('data-level');

@@ -17,6 +17,8 @@ const KILL_MS = 180_000;
 /** From the leader's death until the page shows another one: an election and two looks of the page. */
 const FAILOVER_MS = 10_000;
 const PHONE = 360;
+/** The web UI catches an error in its own code like a failed request, and logs it only as a warning. */
+const DEFECT = /^(Type|Reference|Range)Error: (?!Failed to fetch|network error)|^Error: the page has no /;
 
 /**
  * The address of a member's page, from its configuration.
@@ -46,6 +48,8 @@ async function victim() {
 
 const [member, spareMember] = await until('signing cluster', START_MS, followers);
 const browser = await launchBrowser();
+/** Of every page that was opened. */
+const complaints = /** @type {{name: string, text: string}[]} */ ([]);
 
 /**
  * Opens a member's page, and collects its errors and its requests to other addresses.
@@ -55,15 +59,16 @@ const browser = await launchBrowser();
 async function open(name) {
   const origin = address(name);
   const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
-  /** @type {string[]} */
-  const complaints = [];
-  page.on('console', message => complaints.push(...(message.type() === 'error' ? [message.text()] : [])));
-  page.on('pageerror', error => complaints.push(error.message));
-  page.on('request', request =>
-    complaints.push(...(request.url().startsWith(origin) ? [] : [`asks ${request.url()}`])),
-  );
+  const complain = (/** @type {string} */ text) => complaints.push({ name, text });
+  page.on('console', message => {
+    if (message.type() === 'error' || DEFECT.test(message.text())) {
+      complain(message.text());
+    }
+  });
+  page.on('pageerror', error => complain(error.message));
+  page.on('request', request => request.url().startsWith(origin) || complain(`asks ${request.url()}`));
   await page.goto(origin);
-  return { page, complaints };
+  return page;
 }
 
 /** @param {{ locator: (selector: string) => { click: () => Promise<void> } }} folded */
@@ -74,9 +79,9 @@ async function unfold(folded) {
 }
 
 // On a busy machine, an election can make either follower the leader that the demo kills. So both pages are open.
-let { page, complaints } = await open(member);
+let page = await open(member);
 const spare = await open(spareMember);
-await unfold(spare.page);
+await unfold(spare);
 
 /**
  * Waits until an element has a text.
@@ -151,9 +156,9 @@ try {
   const begun = Date.now();
   if (killed === member) {
     await page.close();
-    ({ page, complaints } = spare);
+    page = spare;
   } else {
-    await spare.page.close();
+    await spare.close();
   }
   await check('shows that the killed leader is gone', () =>
     shows('#members tr', new RegExp(`^\\s*${killed}\\s*no answer`)),
@@ -208,8 +213,9 @@ try {
   await checkBlocks(page, sample, check, screenshots);
   await checkWeek(page, sample, check, screenshots);
   await check('no errors in the console, and no requests elsewhere', async () => {
-    complaints.forEach(complaint => console.log(`    ${complaint}`));
-    return complaints.length === 0;
+    const unexpected = complaints.filter(({ name, text }) => name !== killed || !text.includes('net::ERR_'));
+    unexpected.forEach(({ name, text }) => console.log(`    ${name}: ${text}`));
+    return unexpected.length === 0;
   });
 } finally {
   await browser.close();

@@ -13,14 +13,15 @@ const NAMED = 3;
  */
 
 /**
- * The rows of `raftkms chain missed`. If only some chains are wanted, the times and numbers are theirs.
+ * The rows of `raftkms chain missed`. If only some chains are wanted, the times, numbers and causes are theirs.
  *
  * @param {import('./reports.js').Week | null} week
  * @param {Set<string>} wanted chain ids
+ * @param {Set<string>} troubled the chains that are not fine by the status, which is newer than the week
  * @param {boolean} unfolded
  */
-export function showIncidents(week, wanted, unfolded) {
-  const all = parts(week?.incidents ?? [], wanted);
+export function showIncidents(week, wanted, troubled, unfolded) {
+  const all = parts(week?.incidents ?? [], wanted, troubled);
   // A few small incidents must not hide the bad night before them.
   const worst = all.reduce((most, one) => (one.blocks > most.blocks ? one : most), all[0]);
   const shown = all.filter((one, index) => unfolded || index < FEW || one.ongoing || one === worst);
@@ -29,12 +30,18 @@ export function showIncidents(week, wanted, unfolded) {
   find('#all-incidents').hidden = all.length <= FEW;
   write(find('#all-incidents'), unfolded ? 'Show fewer' : `Show all ${all.length} incidents`);
   find('#no-incidents').hidden = week === null || all.length > 0;
-  write(
-    find('#no-incidents'),
-    week?.chains.some(chain => wanted.has(chain.chain_id) && chain.since !== null)
-      ? 'No recorded block was missed.'
-      : 'No block is recorded, so it is unknown whether any was missed.',
-  );
+  write(find('#no-incidents'), withoutIncidents(week?.chains.filter(chain => wanted.has(chain.chain_id)) ?? []));
+}
+
+/** @param {import('./reports.js').ChainWeek[]} chains */
+function withoutIncidents(chains) {
+  const recorded = chains.filter(chain => chain.since !== null);
+  if (recorded.length === 0) {
+    return 'No block is recorded, so it is unknown whether any was missed.';
+  }
+  return recorded.some(chain => ['stopped', 'catching_up'].includes(chain.record.state))
+    ? 'No recorded block was missed, but the record lacks the newest blocks.'
+    : 'No recorded block was missed.';
 }
 
 /**
@@ -42,9 +49,10 @@ export function showIncidents(week, wanted, unfolded) {
  *
  * @param {import('./reports.js').Incident[]} incidents
  * @param {Set<string>} wanted
+ * @param {Set<string>} troubled
  * @returns {Part[]}
  */
-function parts(incidents, wanted) {
+function parts(incidents, wanted, troubled) {
   const names = incidents.map(incident => `${incident.time} ${incident.cause}`);
   return incidents
     .map((incident, index) => {
@@ -57,7 +65,7 @@ function parts(incidents, wanted) {
         key: `${names[index]} ${index - names.indexOf(names[index])}`,
         beganMs,
         lastedMs: Math.max(...losses.map(loss => Date.parse(loss.time) + loss.duration_ms)) - beganMs,
-        ongoing: losses.some(loss => loss.ongoing),
+        ongoing: losses.some(loss => loss.ongoing && troubled.has(loss.chain_id)),
         blocks: sum(losses, 'blocks'),
       };
     })
@@ -79,6 +87,10 @@ function sum(losses, kind) {
  */
 function row(part) {
   const { incident, losses } = part;
+  // For all of its chains, the member has summed up the causes.
+  const accounts = losses.length === incident.chains.length ? [incident] : losses;
+  const causes = new Set(accounts.map(one => causeName(one.cause ?? incident.cause)));
+  const explanations = new Set(accounts.map(one => one.explanation ?? incident.explanation));
   const lasted = duration(1000 * Math.max(1, Math.round(part.lastedMs / 1000)));
   return [
     dayAndTime(part.beganMs),
@@ -89,10 +101,16 @@ function row(part) {
       : [
           number(part.blocks),
           number(sum(losses, 'proposals')),
-          causeName(incident.cause),
-          (incident.scattered ? 'scattered: ' : '') + incident.explanation,
+          [...causes].join(', '),
+          (incident.scattered ? 'scattered: ' : '') + few([...explanations]),
         ]),
   ];
+}
+
+/** @param {string[]} explanations those of the costliest chains first */
+function few(explanations) {
+  const rest = explanations.length - NAMED;
+  return [...explanations.slice(0, NAMED), ...(rest > 0 ? [`and ${rest} more`] : [])].join('; ');
 }
 
 /**

@@ -14,6 +14,9 @@ const PAUSE_MS = 2000;
 /** A hidden page asks only for the sake of its title. */
 const HIDDEN_PAUSE_MS = 10_000;
 const WEEK_PAUSE_MS = 15_000;
+/** The record follows the status by a few blocks, so the week is renewed faster for a while after a change. */
+const CHANGED_PAUSE_MS = 3000;
+const CHANGED_MS = 20_000;
 const SHADES = /** @type {const} */ ({ OK: 'good', DEGRADED: 'warn', DOWN: 'bad' });
 
 const chains = new ChainTable(showLinks);
@@ -25,13 +28,14 @@ let factsAt = /** @type {number | null} */ (null);
 /** The timer for the next look; null during a look. */
 let nextLook = /** @type {number | null} */ (null);
 
-/** The last week that the member has sent and when, and the last question for it with the chains' states at that time. */
+/** The last week that the member has sent, and the last question for it with the chains' states at that time. */
 const past = {
   week: /** @type {import('./reports.js').Week | null} */ (null),
-  sentAt: 0,
+  failed: false,
   asking: false,
   askedAt: 0,
   states: '',
+  changedAt: -Infinity,
 };
 
 /**
@@ -73,7 +77,7 @@ function showOld(why) {
 
 function showSilence() {
   showOld('this member does not answer. Open the web UI of another member');
-  showOldRecord();
+  past.failed = true;
   past.states = '';
 }
 
@@ -112,32 +116,41 @@ function explain(cause, next) {
 }
 
 /**
- * The week changes slowly, so it is renewed early only if a chain's state has changed. The status never waits for it.
+ * The week changes slowly, so it is renewed early only after a chain's state has changed. The status never
+ * waits for it.
  *
  * @param {import('./reports.js').Status} status
  */
 async function lookBack(status) {
-  const states = status.chains.map(chain => chain.state).join();
-  if (past.asking || (states === past.states && performance.now() - past.askedAt < WEEK_PAUSE_MS)) {
+  const states = status.chains.map(chain => [chain.state, chain.code, chain.rpc_trouble === undefined]).join();
+  const now = performance.now();
+  const pause = now - past.changedAt < CHANGED_MS ? CHANGED_PAUSE_MS : WEEK_PAUSE_MS;
+  if (past.asking || (states === past.states && now - past.askedAt < pause)) {
     return;
   }
-  Object.assign(past, { asking: true, askedAt: performance.now(), states });
+  if (states !== past.states && past.week !== null) {
+    past.changedAt = now;
+  }
+  Object.assign(past, { asking: true, askedAt: now, states });
   try {
     past.week = await askWeek();
-    past.sentAt = Date.now();
+    past.failed = false;
     chains.showWeek(past.week);
-    showRecord(past.week, '');
   } catch (failure) {
     console.warn(failure);
-    showOldRecord();
+    past.failed = true;
   } finally {
     past.asking = false;
+    showAges();
   }
 }
 
-function showOldRecord() {
-  const since = past.week === null ? '' : ` since ${clock(Date.now() - past.sentAt)}`;
-  showRecord(past.week, `This member has not sent its record${since}.`);
+/** The record grows older whether or not the member answers. */
+function showAges() {
+  if (past.week !== null || past.failed) {
+    const since = past.week === null ? '' : ` since ${clock(Date.now() - past.week.askedAt)}`;
+    showRecord(past.week, past.failed ? `This member has not sent its record${since}.` : '');
+  }
 }
 
 async function look() {
@@ -181,4 +194,5 @@ document.addEventListener('visibilitychange', () => {
 // The browser suspends this page, which then could not correct its title.
 document.addEventListener('freeze', () => expireAfter(0));
 setInterval(() => expireAfter(pauseMs() + 2 * LIMIT_MS), 1000);
+setInterval(showAges, 1000);
 keepLooking();

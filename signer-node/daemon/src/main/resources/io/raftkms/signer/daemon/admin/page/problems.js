@@ -54,7 +54,7 @@ function showGroup(item, [first, ...others]) {
     item.dataset.open = String(open);
     folded.toggleAttribute('open', open);
   }
-  const names = others.flatMap(other => other.name ?? []);
+  const names = [...new Set(others.flatMap(other => other.name ?? []))];
   const named = names.length > NAMED && !first.losesVotes ? [...names.slice(0, NAMED), '…'] : names;
   write(summary, `Likewise ${others.length} more${named.length === 0 ? '' : `: ${named.join(', ')}`}`);
   children(list, others.length, 'li').forEach((other, index) => showEntry(other, others[index]));
@@ -88,15 +88,26 @@ function sentence(text) {
 function ofProblem(problem, status) {
   const chain = status.chains.find(one => one.chain_id === problem.chain_id);
   const general = problem.member === null ? problem.cause : `Member ${problem.member}: ${problem.cause}`;
+  const name = chainOf(problem);
   return {
     kind: problem.group,
-    name: problem.chain_id,
-    title: chain === undefined ? sentence(general) : `${chain.chain_id}: ${chain.label}`,
+    name,
+    // The state of a chain says nothing about a problem that has the chain only as its subject.
+    title: chain === undefined ? (name ?? sentence(general)) : `${chain.chain_id}: ${chain.label}`,
     shade: problem.verdict === 'DOWN' ? 'bad' : 'warn',
-    cause: chain === undefined ? '' : problem.cause,
+    cause: name === null ? '' : chain === undefined ? general : problem.cause,
     help: problem.next === null ? '' : `To do: ${problem.next}`,
     losesVotes: chain?.loses_votes ?? problem.verdict === 'DOWN',
   };
+}
+
+/**
+ * The chain that a problem is about, whether or not the chain signs.
+ *
+ * @param {import('./reports.js').Problem} problem
+ */
+export function chainOf(problem) {
+  return problem.chain_id ?? problem.subject?.chain ?? null;
 }
 
 /**

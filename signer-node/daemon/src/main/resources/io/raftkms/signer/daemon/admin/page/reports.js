@@ -7,9 +7,11 @@
  *     paused_from: number | null}} EnrolledKey
  * @typedef {{holder: string, host: string, validator: string, state: string, since_seconds: number,
  *     last_asked: string | null, last_error: string | null, round_trip_ms: number | null}} Link
+ * @typedef {{standing: string, missed: number, allowed: number, certain?: boolean, estimated?: boolean,
+ *     sentence: string}} Slashing
  * @typedef {{chain_id: string, state: string, label: string, signs: boolean, retired: boolean, next_key?: string,
  *     addresses: {hex: string, bech32: string | null}[], rpc_trouble?: string, loses_votes: boolean,
- *     slashing?: {sentence: string},
+ *     code: string | null, at_risk?: boolean, slashing?: Slashing, upgrade?: {sentence: string},
  *     position: string | null, last_signed_ms: number | null, missed_blocks: number | null,
  *     checked_blocks: number | null, nodes: string[], cause: string | null, next: string | null, links: Link[]}} Chain
  * @typedef {{version: string, configuration: string | null,
@@ -20,7 +22,7 @@
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
  * @typedef {{verdict: string, chain_id: string | null, state: string | null, member: string | null,
- *     cause: string, next: string | null, group: string}} Problem
+ *     cause: string, next: string | null, group: string, subject?: {chain: string | null}}} Problem
  * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[],
  *     catching_up: boolean}} Overview
  * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
@@ -42,10 +44,11 @@
  * @typedef {{chain_id: string, record: RecordState, since: string | null, voted: number, missed: number,
  *     not_seen: number, periods: Periods}} ChainWeek
  * @typedef {{chain_id: string, from: number, to: number, blocks: number, proposals: number, not_seen: number,
- *     time: string, duration_ms: number, ongoing: boolean}} Loss
+ *     time: string, duration_ms: number, ongoing: boolean, cause?: string, explanation?: string}} Loss
  * @typedef {{time: string, duration_ms: number, ongoing: boolean, scattered: boolean, not_seen: number,
  *     blocks: number, cause: string, explanation: string, chains: Loss[]}} Incident
- * @typedef {{since: string, period_ms: number, chains: ChainWeek[], incidents: Incident[], unreachable: string[]}} Week
+ * @typedef {{since: string, period_ms: number, chains: ChainWeek[], incidents: Incident[], unreachable: string[],
+ *     askedAt: number}} Week
  */
 
 /** A member waits up to a second for the others before it answers. */
@@ -73,6 +76,17 @@ export async function askMember() {
 }
 
 /** @returns {Promise<Week>} */
-export function askWeek() {
-  return ask('api/missed', WEEK_LIMIT_MS);
+export async function askWeek() {
+  const askedAt = Date.now();
+  return { ...(await ask('api/missed', WEEK_LIMIT_MS)), askedAt };
+}
+
+/**
+ * How old the newest block of a record is now. The week can be much older than the status.
+ *
+ * @param {Week} week
+ * @param {number} ageMs as the week reports it
+ */
+export function ageNow(week, ageMs) {
+  return ageMs + Math.max(0, Date.now() - week.askedAt);
 }

@@ -1,5 +1,6 @@
 import { children, find, keyed, write } from './dom.js';
-import { counted, dayAndTime, duration, number } from './text.js';
+import { ageNow } from './reports.js';
+import { clock, counted, dayAndTime, duration, number } from './text.js';
 
 /** A tile for each chain, with its week. As in the strip of blocks, shapes say all that colours say. */
 
@@ -7,10 +8,10 @@ import { counted, dayAndTime, duration, number } from './text.js';
 const TAIL = 7;
 const NAMED = 4;
 
-/** The states of a record that lacks the newest blocks. */
+/** The states of a record that lacks the newest blocks. The words must not read as the state of the chain. */
 const BEHIND = new Map([
-  ['catching_up', 'catching up'],
-  ['stopped', 'stopped'],
+  ['catching_up', 'record catching up'],
+  ['stopped', 'later blocks unknown'],
 ]);
 
 const LEVELS = new Map([
@@ -22,30 +23,33 @@ const LEVELS = new Map([
 ]);
 
 /**
- * Chains with a problem come first, and then those that have missed the most blocks.
+ * Chains with a problem or at risk come first, in the member's order, and then those that have missed the most blocks.
  *
  * @param {import('./reports.js').Chain[]} found
  * @param {import('./reports.js').Week | null} week
  * @param {string | null} chosen the id of the chain that the rest of the page is limited to
- * @param {(chain: import('./reports.js').Chain) => import('./dom.js').Shade} shade
+ * @param {(chain: import('./reports.js').Chain) => import('./chains.js').Condition} condition
  */
-export function showTiles(found, week, chosen, shade) {
+export function showTiles(found, week, chosen, condition) {
   const weeks = new Map(week?.chains.map(chain => [chain.chain_id, chain]));
   const urgency = (/** @type {import('./reports.js').Chain} */ chain) =>
-    shade(chain) === 'bad' ? Number.MAX_SAFE_INTEGER : missedToFaults(weeks.get(chain.chain_id));
+    condition(chain).urgent ? Number.MAX_SAFE_INTEGER : missedToFaults(weeks.get(chain.chain_id));
   const chains = [...found].sort((one, other) => urgency(other) - urgency(one));
   const ids = chains.map(chain => chain.chain_id);
   keyed(find('#tiles'), ids, () => document.createElement('button')).forEach((tile, index) => {
     const chain = chains[index];
     const past = weeks.get(chain.chain_id);
+    const { label, shade, count } = condition(chain);
+    const state = count === null ? label : `${label}: ${count}`;
     const [name, verdict, periods] = children(tile, 3, 'span');
     const [head, tail] = children(name, 2, 'span');
     write(head, chain.chain_id.slice(0, -TAIL));
     write(tail, chain.chain_id.slice(-TAIL));
-    write(verdict, shade(chain) === 'good' ? outcome(past) : { text: chain.label, shade: shade(chain) });
+    write(verdict, shade === 'good' ? outcome(past) : { text: state, shade });
     tile.dataset.chain = chain.chain_id;
-    tile.dataset.state = shade(chain);
-    tile.title = `${chain.chain_id}: ${chain.label}. ${totals(past)}`;
+    tile.dataset.state = shade;
+    tile.toggleAttribute('data-risk', chain.at_risk === true);
+    tile.title = `${chain.chain_id}: ${state}. ${totals(week, past)}`;
     tile.setAttribute('aria-label', tile.title);
     tile.setAttribute('aria-pressed', String(chain.chain_id === chosen));
     children(periods, past?.periods.voted.length ?? 0, 'span').forEach((shape, at) => {
@@ -83,15 +87,20 @@ function missedToFaults(past) {
   return (past?.periods.takeover ?? []).reduce((rest, expected) => rest - expected, past?.missed ?? 0);
 }
 
-/** @param {import('./reports.js').ChainWeek | undefined} past */
-function totals(past) {
-  if (!past?.since) {
+/**
+ * Names a time instead of an age, because a screen reader repeats the label of a tile whenever it changes.
+ *
+ * @param {import('./reports.js').Week | null} week
+ * @param {import('./reports.js').ChainWeek | undefined} past
+ */
+function totals(week, past) {
+  if (week === null || !past?.since) {
     return 'No block is recorded, so misses are unknown.';
   }
   const unseen = past.not_seen === 0 ? '' : `, ${number(past.not_seen)} not seen`;
   return (
     `Since ${dayAndTime(Date.parse(past.since))}: ${number(past.voted)} voted, ${number(past.missed)} missed${unseen}.` +
-    ` The record is ${duration(past.record.age_ms ?? 0)} old.`
+    ` The newest recorded block is from ${clock(ageNow(week, past.record.age_ms ?? 0))}.`
   );
 }
 
@@ -135,9 +144,10 @@ function period({ voted, missed, outside, not_seen, takeover }, at, state) {
  */
 export function showRecord(week, trouble) {
   const inState = (/** @type {string} */ state) => week?.chains.filter(chain => chain.record.state === state) ?? [];
+  const age = (/** @type {number} */ ms) => duration(week === null ? ms : ageNow(week, ms));
   const stopped = inState('stopped');
   const warnings = stopped.slice(0, stopped.length > NAMED ? 1 : NAMED).map(({ chain_id, record }) => {
-    const when = record.age_ms === null ? 'has stopped' : `stopped ${duration(record.age_ms)} ago`;
+    const when = record.age_ms === null ? 'has stopped' : `stopped ${age(record.age_ms)} ago`;
     const now = record.problem ?? 'RPC has shown no newer block';
     return `The record of ${chain_id} ${when}, so later misses are unknown. Now: ${now}`;
   });
@@ -152,7 +162,7 @@ export function showRecord(week, trouble) {
   const notes = [
     behind > 0 && `The record is catching up on ${counted(behind, 'chain')}.`,
     ages.length > 0 &&
-      `The ${stopped.length + behind > 0 ? 'rest of the ' : ''}record is at most ${duration(Math.max(1000, ...ages))} old.`,
+      `The ${stopped.length + behind > 0 ? 'rest of the ' : ''}record is at most ${age(Math.max(1000, ...ages))} old.`,
     unwatched > 0 && `Without RPC, misses are unknown on ${counted(unwatched, 'chain')}.`,
     ...(week?.unreachable ?? []).map(member => `The record of member ${member} could not be read.`),
   ];
