@@ -1,7 +1,6 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.message.Verdict;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,8 +25,7 @@ final class CatchingUp {
                                         .anyMatch(chain -> mayLackEnrolment(report, chain))));
         return catchesUp
                 ? Optional.of(ProblemKind.MEMBER_STARTING
-                        .seen("member " + report.self() + " is catching up", "wait a few seconds")
-                        .as(report.leader() == null ? Verdict.DOWN : Verdict.DEGRADED))
+                        .seen("member " + report.self() + " is catching up", "wait a few seconds"))
                 : Optional.empty();
     }
 

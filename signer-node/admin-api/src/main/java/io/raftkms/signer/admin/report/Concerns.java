@@ -72,11 +72,13 @@ final class Concerns {
             case REFUSED ->
                 Optional.of(trouble.reason().equals(Optional.of(ReasonCode.ABOVE_MAX_HEIGHT)) ? stopped(chain) : lost);
             // A member that is cut off sees no signature for a chain that is paused or prepared, and should see none.
-            case NO_LEADER ->
-                Optional.of(
-                        byOperator && own.stream().allMatch(KeyTroubles::isPausedNow)
-                                ? Concern.STOPPED
-                                : Concern.NO_LEADER);
+            case NO_LEADER -> {
+                boolean silentAnyway = byOperator && own.stream().allMatch(KeyTroubles::isPausedNow);
+                if (!silentAnyway) {
+                    yield Optional.of(Concern.NO_LEADER);
+                }
+                yield Optional.of(own.isEmpty() ? Concern.ATTENTION : Concern.STOPPED);
+            }
             case NOT_IN_VALIDATOR_SET -> Optional.of(waits ? outside(chain) : lost);
             case NETWORK_MISMATCH,
                     UNANSWERED,

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.signer.daemon.chain.HostLoad;
 import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.ClusterSettings;
@@ -42,7 +43,8 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                         port -> cluster.member()
                                 .probe()
                                 .start(cluster.member().self().name(), port, PROBE),
-                        System::nanoTime));
+                        System::nanoTime,
+                        new HostLoad(HostLoad.COUNTERS, System::nanoTime)::isSaturated));
         AnswersView answers =
                 new AnswersView(cluster.member(), links.recent(), parts.chains().missed()::strips);
         cluster.peers()

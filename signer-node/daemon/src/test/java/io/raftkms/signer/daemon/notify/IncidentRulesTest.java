@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.Verdict;
@@ -23,7 +24,7 @@ class IncidentRulesTest {
     private static final Duration TICK = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Concern.NOT_SIGNING.patience();
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final NotifyTarget TARGET = TARGET_EXPRESSION;
+    private static final NotifyTarget TARGET = new NotifyTarget.Slack("slack", Verdict.DEGRADED, URI.create("http://127.0.0.1:1/unused"));
 
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
     private final InstantSource clock = () -> now;

@@ -37,8 +37,6 @@ class SenderTest {
     @TempDir
     private Path home;
 
-    SenderTest() throws IOException {}
-
     @Test
     void failingTargetIsReportedUntilItHasAcceptedTheMessage() throws Exception {
         Sender sender = sender("webhook");
