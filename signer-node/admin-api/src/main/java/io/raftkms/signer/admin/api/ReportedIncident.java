@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * @param concern the word of the concern with which the incident began, or {@code upgrade}
  * @param open the subjects that still have their problem, each with its chain or an empty text; the incident is over if
  *     there are none
- * @param told the words of the concerns that a message has named
+ * @param told the concerns that a message has named, each with its chain
  * @param heights for each affected chain, the height from which its misses count, or the height of its upgrade
  * @param delivered for the fingerprint of each target that is to be told, the time of the last message that it has accepted;
  *     0 before the first

@@ -1,5 +1,7 @@
 package io.raftkms.signer.admin.report;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
@@ -149,6 +151,14 @@ public final class Assessment {
     /** Whether the leader cannot read a chain, or only from the node that stands in for its RPC addresses. */
     public boolean rpcFails(String chainId) {
         return judge(chainId).filter(ChainJudge::rpcFails).isPresent();
+    }
+
+    /** The chains of which the present leader has read enough commits to notice scattered misses, and still reads them. */
+    public Set<String> withJudgedBlocks() {
+        return evidence().stream()
+                .filter(chain -> chain.observedKeys().stream().anyMatch(MissTroubles::hasTellingBlocks))
+                .map(ChainEvidence::id)
+                .collect(Collectors.toSet());
     }
 
     private Problems listed() {

@@ -26,7 +26,7 @@ public enum Concern {
     /** The chain will jail the validator at the end of its first window, even if it signs. */
     JAIL_AHEAD(DOWN, ZERO),
     /** A quarter of the allowed misses is used up, and the validator is missing blocks, even if on purpose. */
-    NEAR_JAIL(DOWN, ZERO),
+    NEAR_JAIL(DOWN, ofSeconds(15)),
     NO_LEADER(DOWN, ofSeconds(30)),
     /** Long enough for the restart of a node or a relay. */
     NOT_SIGNING(DOWN, ofMinutes(1)),

@@ -95,8 +95,10 @@ final class Concerns {
         };
     }
 
+    /** A link forgets its last signature when its process restarts. A key that has never signed here is being prepared. */
     private static Concern stopped(ChainEvidence chain) {
-        return exceeds(chain.lastSignedMs(), LONGEST_PAUSE) ? Concern.OVERDUE : Concern.STOPPED;
+        Optional<Long> silentMs = chain.lastSignedMs().or(() -> connectedMs(chain).filter(_ -> chain.hasSigned()));
+        return exceeds(silentMs, LONGEST_PAUSE) ? Concern.OVERDUE : Concern.STOPPED;
     }
 
     private static Concern outside(ChainEvidence chain) {
@@ -109,15 +111,18 @@ final class Concerns {
 
     /** Nodes that have lost their peers can look like either wait. */
     private static Concern waiting(ChainEvidence chain, ProblemCode code) {
-        Optional<Long> connectedMs = chain.links().stream()
-                .filter(HeldLink::admitted)
-                .map(link -> Duration.ofSeconds(link.link().sinceSeconds()).toMillis())
-                .max(Long::compare);
         boolean overdue = code == ProblemKind.WAITING_FOR_GENESIS
-                ? exceeds(connectedMs, LONGEST_GENESIS)
+                ? exceeds(connectedMs(chain), LONGEST_GENESIS)
                 : code == ProblemKind.WAITING_FOR_OTHERS
                         && exceeds(chain.observed().map(ChainObservation::blockAgeMillis), LONGEST_HALT);
         return overdue ? Concern.OVERDUE : Concern.WAITING;
+    }
+
+    private static Optional<Long> connectedMs(ChainEvidence chain) {
+        return chain.links().stream()
+                .filter(HeldLink::admitted)
+                .map(link -> Duration.ofSeconds(link.link().sinceSeconds()).toMillis())
+                .max(Long::compare);
     }
 
     private static boolean exceeds(Optional<Long> ageMs, Duration limit) {

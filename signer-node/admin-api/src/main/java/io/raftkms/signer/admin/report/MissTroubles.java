@@ -77,8 +77,12 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
         return blocks.checked() >= TELLING_BLOCKS && 100 * blocks.missed() >= MISSED_PERCENT * blocks.checked();
     }
 
+    static boolean hasTellingBlocks(KeyObservation key) {
+        return key.blocksSeen() >= TELLING_BLOCKS;
+    }
+
     private boolean missesOften(KeyObservation key) {
-        return key.blocksSeen() >= TELLING_BLOCKS
+        return hasTellingBlocks(key)
                 && (100 * key.missed() >= MISSED_PERCENT * key.blocksSeen() || headsForJail(key))
                 && key.gaps() >= RECURRING_GAPS
                 && key.presentInARow() < TELLING_BLOCKS;

@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.notify;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -91,9 +93,22 @@ final class IncidentExchange implements PeerService<NotifyState, NotifyState> {
         return names;
     }
 
+    /** The names of the other members that have answered without any target. */
+    Set<String> withoutTargets() {
+        forgetSilentMembers();
+        return heard.entrySet().stream()
+                .filter(other -> other.getValue().targets().isEmpty())
+                .map(other -> other.getKey().name())
+                .collect(Collectors.toSet());
+    }
+
+    private void forgetSilentMembers() {
+        heard.values().removeIf(last -> nanoTime.getAsLong() - last.nanos() > REMEMBERED.toNanos());
+    }
+
     /** Present if another member has a target that this member lacks, so that a change of the leader would silence it. */
     Optional<Problem> lackingTargets() {
-        heard.values().removeIf(last -> nanoTime.getAsLong() - last.nanos() > REMEMBERED.toNanos());
+        forgetSilentMembers();
         Map<String, String> own = ownTargets();
         List<String> lacking = heard.values().stream()
                 .flatMap(other -> other.targets().entrySet().stream())

@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.notify;
 
+import io.raftkms.signer.admin.report.ChainState;
+import java.util.function.Predicate;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.ReportedIncident;
 import io.raftkms.signer.admin.api.ReportedIncident.Message;
@@ -8,7 +10,6 @@ import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.config.NotifyTarget;
 import java.time.InstantSource;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.NullMarked;
  *   <caption>What causes a message</caption>
  *   <tr><td>a problem of no open incident has outlasted its {@link Concern#patience}<td>a new incident. It includes the
  *       other new problems of that concern, and those of that severity that began at about the same time
- *   <tr><td>a chain of a {@code DOWN} incident comes near jail, is jailed, or the like<td>a further message, once for each
- *       such concern
+ *   <tr><td>a chain of a {@code DOWN} incident comes near jail<td>a further message, once for each chain, and at most
+ *       one in {@link #BATCH}
  *   <tr><td>a {@code DOWN} incident has had no message for {@link #REPEAT}<td>a reminder
  *   <tr><td>the leader has seen none of an incident's problems for {@link TroubleAges#QUIET}<td>the resolution
  * </table>
@@ -38,7 +39,11 @@ import org.jspecify.annotations.NullMarked;
 final class IncidentRules {
     static final Duration REPEAT = Duration.ofHours(1);
 
-    private static final Set<Concern> ESCALATIONS = EnumSet.range(Concern.TOMBSTONED, Concern.NEAR_JAIL);
+    /** Forty chains behind one dead relay come near jail one after another. */
+    static final Duration BATCH = Duration.ofMinutes(2);
+
+    /** Nothing is lost yet, and a certificate expires days after its first message. */
+    private static final Duration REPEAT_EXPIRING = Duration.ofHours(12);
 
     /** Only the chain's record in x/slashing can show that these are over. */
     private static final List<Concern> OF_THE_RECORD =
@@ -150,7 +155,7 @@ final class IncidentRules {
         if (open.isEmpty()) {
             String lost = incident.severity() == Verdict.DOWN ? cost.apply(incident.heights()) : "";
             message = IncidentText.resolution(incident, now, lost, timeMs);
-        } else if (isWorse(incident, present) || isReminderDue(incident, present, now)) {
+        } else if (isNearerToJail(incident, present, timeMs) || isReminderDue(incident, present, now)) {
             told.addAll(concerns(present));
             message = IncidentText.further(incident, present, timeMs);
         }
@@ -183,26 +188,35 @@ final class IncidentRules {
         if (chain == null) {
             return false;
         }
-        boolean needsRecord = OF_THE_RECORD.stream().map(Concern::word).anyMatch(incident.told()::contains);
-        boolean unread = chain.slashing() == null ? chain.newestBlock() == null : chain.slashing().estimated();
-        return now.isDown(chainId) || (needsRecord && unread);
+        Predicate<Concern> wasTold = concern -> incident.told().contains(told(concern, chainId));
+        if (OF_THE_RECORD.stream().anyMatch(wasTold)) {
+            return chain.slashing() == null || chain.slashing().estimated() || now.isDown(chainId);
+        }
+        boolean unseenBlocks = wasTold.test(Concern.MISSING_BLOCKS) && !now.judged().contains(chainId);
+        boolean stillPaused = wasTold.test(Concern.OVERDUE) && chain.chainState() == ChainState.PAUSED;
+        return now.isDown(chainId) || unseenBlocks || stillPaused;
     }
 
-    private static boolean isWorse(ReportedIncident incident, List<Trouble> present) {
-        return present.stream()
-                .map(Trouble::concern)
-                .anyMatch(concern ->
-                        ESCALATIONS.contains(concern) && !incident.told().contains(concern.word()));
+    private static boolean isNearerToJail(ReportedIncident incident, List<Trouble> present, long timeMs) {
+        return timeMs - incident.message().timeMs() >= BATCH.toMillis()
+                && present.stream()
+                        .anyMatch(trouble -> trouble.concern() == Concern.NEAR_JAIL
+                                && !incident.told().contains(told(trouble.concern(), trouble.chain())));
     }
 
     private boolean isReminderDue(ReportedIncident incident, List<Trouble> present, Situation now) {
+        boolean onlyExpiring = present.stream().allMatch(trouble -> trouble.concern() == Concern.EXPIRING);
         return incident.severity() == Verdict.DOWN
                 && !present.isEmpty()
                 && clock.millis() - incident.message().timeMs()
-                        >= REPEAT.plus(now.turn()).toMillis();
+                        >= (onlyExpiring ? REPEAT_EXPIRING : REPEAT).plus(now.turn()).toMillis();
     }
 
     private static Set<String> concerns(List<Trouble> troubles) {
-        return troubles.stream().map(trouble -> trouble.concern().word()).collect(Collectors.toSet());
+        return troubles.stream().map(trouble -> told(trouble.concern(), trouble.chain())).collect(Collectors.toSet());
+    }
+
+    private static String told(Concern concern, String chain) {
+        return concern.word() + " " + chain;
     }
 }

@@ -166,7 +166,7 @@ public final class Notifier implements AutoCloseable {
             return;
         }
         exchange.tellOthers();
-        Situation now = Situation.of(status.get(), member.group().index() >= 0);
+        Situation now = Situation.of(status.get(), member.group().index() >= 0, exchange.withoutTargets());
         Duration elapsed = last.map(Look::age).orElse(Duration.ZERO);
         last = Optional.of(new Look(now, System.nanoTime()));
         rules.observe(now, elapsed.compareTo(LONGEST_TICK) < 0 ? elapsed : LONGEST_TICK, targets);

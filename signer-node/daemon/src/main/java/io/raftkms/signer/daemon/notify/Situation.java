@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
+import java.util.Set;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * @param drill whether a site drill runs
  * @param troubles the most urgent first
  * @param chains those that should sign, by id
+ * @param judged the chains of which the leader has read enough blocks to notice scattered misses
  * @param marks the height of each chain's mark
  */
 @NullMarked
@@ -28,6 +30,7 @@ record Situation(
         boolean drill,
         List<Trouble> troubles,
         Map<String, ChainStatus> chains,
+        Set<String> judged,
         Map<String, Long> marks) {
 
     /** Longer than a delivery and an exchange of the incidents usually take. */
@@ -35,7 +38,7 @@ record Situation(
 
     /** Which incidents this member reports. */
     enum Role {
-        /** All of them. */
+        /** All of them. If the leader has no target, the first member with one stands in. */
         LEADER,
         /** Only that it has no leader, because it knows nothing else for sure. */
         LEADERLESS,
@@ -45,8 +48,11 @@ record Situation(
         UNINFORMED
     }
 
-    /** @param hasJoined false while this member waits for the first start of its cluster, or to be added */
-    static Situation of(ClusterReport report, boolean hasJoined) {
+    /**
+     * @param hasJoined false while this member waits for the first start of its cluster, or to be added
+     * @param withoutTargets the other members that are known to have no target
+     */
+    static Situation of(ClusterReport report, boolean hasJoined, Set<String> withoutTargets) {
         Overview overview = report.overview();
         Map<String, ChainStatus> all = new TreeMap<>();
         report.chains().forEach(chain -> all.put(chain.chainId(), chain));
@@ -62,13 +68,18 @@ record Situation(
                 .filter(member -> member.name().compareTo(report.self()) < 0)
                 .count();
         boolean drill = report.answering().stream().anyMatch(member -> member.facts().drill() != null);
-        Role role = overview.catchingUp() ? Role.UNINFORMED : role(report, hasJoined);
-        return new Situation(role, role == Role.LEADER ? Duration.ZERO : TURN.multipliedBy(before), drill, troubles, all, marks);
+        Role role = overview.catchingUp() ? Role.UNINFORMED : role(report, hasJoined, withoutTargets);
+        return new Situation(role, role == Role.LEADER ? Duration.ZERO : TURN.multipliedBy(before), drill, troubles, all, report.assessment().withJudgedBlocks(), marks);
     }
 
-    private static Role role(ClusterReport report, boolean hasJoined) {
+    private static Role role(ClusterReport report, boolean hasJoined, Set<String> withoutTargets) {
         if (report.leader() != null) {
-            return report.leader().equals(report.self()) ? Role.LEADER : Role.FOLLOWER;
+            // Otherwise a new member without notify.toml would silence the cluster as soon as it leads.
+            boolean standsIn = withoutTargets.contains(report.leader())
+                    && report.answering().stream()
+                            .map(ClusterReport.Member::name)
+                            .noneMatch(name -> name.compareTo(report.self()) < 0 && !withoutTargets.contains(name));
+            return report.leader().equals(report.self()) || standsIn ? Role.LEADER : Role.FOLLOWER;
         }
         boolean anotherLeads = report.answering().stream()
                 .anyMatch(member ->

@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.notify;
 
+import java.util.EnumSet;
+import java.util.Set;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -18,6 +20,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Trouble(String subject, Concern concern, String chain, String summary, ProblemReport problem) {
+    /** These must wake an operator who has acknowledged the chain's outage, which PagerDuty does only for a new incident. */
+    private static final Set<Concern> OWN_INCIDENT =
+            EnumSet.of(Concern.TOMBSTONED, Concern.SECOND_SIGNER, Concern.JAILED, Concern.JAIL_AHEAD, Concern.EXPIRING);
+
     static Trouble of(ProblemReport problem, Map<String, ChainStatus> chains) {
         Concern concern = Concern.ofWord(problem.concern());
         String chain = Objects.requireNonNullElse(problem.subject().chain(), "");
@@ -28,7 +34,8 @@ record Trouble(String subject, Concern concern, String chain, String summary, Pr
         Problem.Subject about = problem.subject();
         String kind = concern == Concern.ATTENTION ? problem.code() : concern.word();
         if (about.chain() != null) {
-            return (concern.severity() == Verdict.DOWN ? "down" : kind) + " " + about.chain();
+            boolean outage = concern.severity() == Verdict.DOWN && !OWN_INCIDENT.contains(concern);
+            return (outage ? "down" : kind) + " " + about.chain();
         }
         return kind + " " + Objects.toString(about.member(), "") + "/" + Objects.toString(about.relay(), "");
     }

@@ -33,7 +33,8 @@ final class TroubleAges {
         ages.values().removeIf(age -> age.absent().compareTo(QUIET) >= 0);
         for (Trouble trouble : now.troubles()) {
             // A drill causes warnings about connections and shares. It must cost no vote, so DOWN still counts.
-            if (!ages.containsKey(trouble.subject()) || (now.drill() && trouble.severity() != Verdict.DOWN)) {
+            boolean ofDrill = now.drill() && trouble.severity() != Verdict.DOWN && trouble.concern() != Concern.MAINTENANCE;
+            if (!ages.containsKey(trouble.subject()) || ofDrill) {
                 ages.put(trouble.subject(), new Age(Duration.ZERO, Duration.ZERO, nowMs, marks(now, trouble)));
             }
         }

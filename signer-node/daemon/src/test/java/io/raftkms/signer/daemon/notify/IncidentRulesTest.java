@@ -1,5 +1,8 @@
 package io.raftkms.signer.daemon.notify;
 
+import io.raftkms.signer.admin.report.ClusterReport;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -147,15 +150,49 @@ class IncidentRulesTest {
     }
 
     @Test
-    void nearnessToJailAndTheJailAreToldAtOnceInTheSameIncident() {
-        run(LONG, stopped("chain-1"));
-        run(TICK, stopped("chain-1").stands("chain-1", "active", 200));
+    void eachChainThatComesNearJailIsToldInTheSameIncident() {
+        run(LONG, bothStopped());
+        run(TICK, bothStopped().stands("chain-1", "active", 200));
         assertThat(sent).hasSize(2);
 
-        run(LONG, stopped("chain-1").stands("chain-1", "active", 400));
-        run(TICK, stopped("chain-1").stands("chain-1", "jailed", 0));
+        SampleCluster both = bothStopped().stands("chain-1", "active", 300).stands("chain-2", "active", 200);
+        run(IncidentRules.BATCH.minus(TICK), both);
+        assertThat(sent).hasSize(2);
+        run(LONG, both);
 
         assertThat(sent).hasSize(3).allMatch(one -> one.id().equals(sent.getFirst().id()));
+    }
+
+    @Test
+    void eachJailingIsANewIncidentAndResolvesNoOutage() {
+        run(LONG, bothStopped());
+        run(LONG, bothStopped().stands("chain-1", "jailed", 0));
+        run(LONG, bothStopped().stands("chain-1", "jailed", 0).stands("chain-2", "jailed", 0));
+
+        assertThat(sent).map(ReportedIncident::concern).containsExactly("not_signing", "jailed", "jailed");
+    }
+
+    @Test
+    void missingBlocksAreNotOverUntilTheLeaderHasReadEnoughOfThem() {
+        run(LONG, healthy().recover("chain-1"));
+        killLeader();
+        run(LONG, healthy());
+        assertThat(sent).singleElement().returns("missing_blocks", ReportedIncident::concern);
+
+        run(LONG, healthy().stands("chain-1", "active", 0));
+
+        assertThat(sent).map(ReportedIncident::hasEnded).containsExactly(false, true);
+    }
+
+    @Test
+    void followerStandsInForALeaderWithoutTargets() {
+        byte[] json = AdminJson.text(healthy().report())
+                .replace("\"self\" : \"a\"", "\"self\" : \"b\"")
+                .getBytes(StandardCharsets.UTF_8);
+        ClusterReport ofB = AdminJson.read(json, ClusterReport.class);
+
+        assertThat(Situation.of(ofB, true, Set.of()).role()).isEqualTo(Situation.Role.FOLLOWER);
+        assertThat(Situation.of(ofB, true, Set.of("a")).role()).isEqualTo(Situation.Role.LEADER);
     }
 
     @Test
@@ -163,6 +200,7 @@ class IncidentRulesTest {
         run(TICK, healthy().stands("chain-1", "jailed", 0));
         killLeader();
         run(LONG, healthy().failRpc("chain-1"));
+        run(LONG, healthy().plansUpgrade("chain-1", 7, new ChainUpgrade("v2", 900, null)));
         assertThat(sent).hasSize(1);
 
         run(LONG, healthy().stands("chain-1", "active", 0));
@@ -188,7 +226,7 @@ class IncidentRulesTest {
     @Test
     void memberLeavesTheReportToALeaderThatItCanReachOrHasNeverJoined() {
         run(LONG, healthy().cutOff());
-        run(LONG, Situation.of(healthy().loseLeader().report(), false));
+        run(LONG, Situation.of(healthy().loseLeader().report(), false, Set.of()));
 
         assertThat(sent).isEmpty();
     }
@@ -226,6 +264,10 @@ class IncidentRulesTest {
         return healthy().stopNode(chain);
     }
 
+    private static SampleCluster bothStopped() {
+        return stopped("chain-1").stopNode("chain-2");
+    }
+
     /** The follower takes over, and the former leader returns with an empty memory. */
     private void killLeader() {
         sender = follower;
@@ -233,12 +275,12 @@ class IncidentRulesTest {
     }
 
     private void run(Duration time, SampleCluster cluster) {
-        run(time, Situation.of(cluster.report(), true));
+        run(time, Situation.of(cluster.report(), true, Set.of()));
     }
 
     private void run(Duration time, Situation seen) {
         Situation following = new Situation(
-                Situation.Role.FOLLOWER, seen.turn(), seen.drill(), seen.troubles(), seen.chains(), seen.marks());
+                Situation.Role.FOLLOWER, seen.turn(), seen.drill(), seen.troubles(), seen.chains(), seen.judged(), seen.marks());
         for (long tick = 0; tick < time.dividedBy(TICK); tick++) {
             now = now.plus(TICK);
             sender.rules.observe(seen, TICK, List.of(TARGET));

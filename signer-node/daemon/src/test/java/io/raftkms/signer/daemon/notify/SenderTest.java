@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SenderTest {
-    private static final Situation LEADS = Situation.of(new SampleCluster(1).report(), true);
+    private static final Situation LEADS = Situation.of(new SampleCluster(1).report(), true, Set.of());
 
     @AutoClose
     private final StandInServices services = new StandInServices();
@@ -77,7 +77,7 @@ class SenderTest {
     }
 
     private static Situation leaderless() {
-        return Situation.of(new SampleCluster(1).loseLeader().report(), true);
+        return Situation.of(new SampleCluster(1).loseLeader().report(), true, Set.of());
     }
 
     private void run(Sender sender, Duration time, Situation now) throws InterruptedException {
