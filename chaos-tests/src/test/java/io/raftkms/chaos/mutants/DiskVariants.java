@@ -35,7 +35,7 @@ final class DiskVariants {
                         "trusts-flush-index",
                         "Ratis commits and applies by its own flush index, also while a truncation is pending.",
                         List.of(new Edit(RATIS + "DurableLog.java", "return index();", "return super.get();")),
-                        new StalledFsyncs(),
+                        SweepTrial.stalledFsyncs(),
                         Set.of(Finding.S2)),
                 new Variant(
                         "mark-not-in-snapshots",

@@ -30,7 +30,7 @@ final class LivenessVariants {
                         "trusts-members-file",
                         "The hello counts its majority from members.json, which can lag behind the log.",
                         membersFromTheFile(),
-                        new EpisodeStorms("episodes with changes", "--members 3 --changes yes"),
+                        SweepTrial.bareMajorities(),
                         Set.of(Finding.NO_SIGNATURE)),
                 new Variant(
                         "binds-before-commit",

@@ -6,7 +6,7 @@ import io.raftkms.chaos.mutants.Mutants.Ending;
 import java.time.Duration;
 import java.util.List;
 
-/** What a mutant and the sound signer both go through: a scripted {@link Scene}, {@link RandomStorms}, {@link EpisodeStorms} or {@link StalledFsyncs}. */
+/** What a mutant and the sound signer both go through: a scripted {@link Scene}, {@link RandomStorms}, {@link EpisodeStorms} or {@link SweepTrial}. */
 abstract class Trial {
     private final String name;
     private final String what;

@@ -45,6 +45,7 @@ final class MemberHello implements DiskFacts {
     private final MissedGroup missedGroup;
     private final HelloAnswers answers;
     private volatile HelloExchange exchange;
+    private volatile StoredGroup stored;
 
     /**
      * @param missed receives a membership that this member has missed: see {@link MissedGroup}
@@ -94,6 +95,7 @@ final class MemberHello implements DiskFacts {
     /** Creates the exchange in which this process greets the other members. Call it once. */
     HelloExchange exchange(
             StoredGroup stored, HelloOutcome outcome, ScheduledExecutorService timer, Duration patience) {
+        this.stored = stored;
         exchange = new HelloExchange(
                 self,
                 peers,
@@ -121,7 +123,7 @@ final class MemberHello implements DiskFacts {
     /** Uses the membership that the other members reported to determine the majority, until Raft may start. */
     private void countBy(GroupConfiguration missed) {
         HelloExchange asking = exchange;
-        if (asking != null) {
+        if (asking != null && stored.yieldsTo(missed)) {
             asking.useMembership(missed);
         }
     }

@@ -99,8 +99,9 @@ final class JoiningVoter implements ServerInterceptor {
         DivisionInfo info = raft.getInfo();
         boolean mute = info.getLifeCycleState() == LifeCycle.State.STARTING || (info.isAlive() && info.isListener());
         RaftConfiguration now = raft.getRaftConf();
-        // An addition begins only after the member has copied the log.
-        return mute && now.getLogEntryIndex() >= 0 && !isVoter(now.getPreviousPeers(RaftPeerRole.FOLLOWER).stream());
+        // An addition begins only after the member has copied the log. A reported membership does not show that.
+        boolean hasLog = now.getLogEntryIndex() >= 0 && raft.getRaftLog().getNextIndex() > 0;
+        return mute && hasLog && !isVoter(now.getPreviousPeers(RaftPeerRole.FOLLOWER).stream());
     }
 
     private boolean isVoter(Stream<RaftPeer> voters) {

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import java.util.Collections;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -32,9 +33,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param group the membership, which is not known to be committed
  * @param oldVoters the voters before a change that is in progress; otherwise empty
+ * @param dropped the voters of the log that a newer configuration no longer lists
  */
 @NullMarked
-public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> oldVoters) {
+public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> oldVoters, Set<MemberId> dropped) {
     /**
      * @param entries the configuration entries in Raft's files, oldest first
      * @param founders the members with which this member has formed the cluster
@@ -46,7 +48,7 @@ public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> 
             List<MemberSettings.Member> configured,
             Set<MemberId> founders,
             Predicate<MemberId> known) {
-        StoredGroup fallback = new StoredGroup(GroupConfiguration.configured(configured), List.of());
+        StoredGroup fallback = new StoredGroup(GroupConfiguration.configured(configured), List.of(), Set.of());
         if (entries.isEmpty() || configured.size() == 1) {
             return fallback;
         }
@@ -57,7 +59,21 @@ public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> 
                 .anyMatch(voter -> !known.test(voter) && history.stream().noneMatch(stored -> stored.names(voter)));
         boolean lacksFounder =
                 newest.group.voters().stream().anyMatch(voter -> founders.contains(voter) && !fallback.names(voter));
-        return newest.names(self) && !hasStranger && !lacksFounder ? newest : fallback;
+        if (hasStranger || lacksFounder) {
+            Set<MemberId> dropped = newest.group.voters().stream()
+                    .filter(voter -> !fallback.names(voter))
+                    .collect(Collectors.toUnmodifiableSet());
+            return new StoredGroup(fallback.group, List.of(), dropped);
+        }
+        return newest.names(self) ? newest : fallback;
+    }
+
+    /**
+     * Whether the hello may count from a membership that other members report. A removed member reports its own last one,
+     * which can be newer than a restored log, and still older than the configuration.
+     */
+    public boolean yieldsTo(GroupConfiguration reported) {
+        return Collections.disjoint(reported.voters(), dropped);
     }
 
     private boolean names(MemberId id) {
@@ -72,7 +88,7 @@ public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> 
                 .toList();
         List<MemberSettings.Member> old =
                 members(logged.getOldPeersList(), false, configured).toList();
-        return new StoredGroup(new GroupConfiguration(entry.getIndex(), false, !old.isEmpty(), members), old);
+        return new StoredGroup(new GroupConfiguration(entry.getIndex(), false, !old.isEmpty(), members), old, Set.of());
     }
 
     private static Stream<MemberSettings.Member> members(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.ledger.Command;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,43 +19,132 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restored log still lists a member that has since been removed. */
+/** A member is restored from a backup that is older than a change of the membership. It must help elect no leader. */
 @NullMarked
 @Tag("slow")
 class RestoredLogTest {
-    @Test
-    void memberWithACurrentConfigurationFormsNoMajorityWithTheRemovedMember(@TempDir Path directory) throws Exception {
+    /** After an election, the removed member has a newer entry of the old membership, and reports it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberWithACurrentConfigurationFormsNoMajorityWithTheRemovedMember(boolean election, @TempDir Path directory)
+            throws Exception {
         try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
             cluster.enrol();
             cluster.awaitEqualLedgers();
             List<MemberId> founders = cluster.ids();
             MemberId restored = founders.get(0);
             MemberId removed = founders.get(1);
-            Path home = directory.resolve(restored.name());
-            Path backup = directory.resolve("backup");
-            cluster.stop(removed);
-            cluster.stop(restored);
-            Copies.copy(home, backup);
-            cluster.start(restored);
-            MemberSettings.Member added = cluster.joiner("d", false);
-            cluster.start(added.id());
-            patiently().until(() -> cluster.member(added.id()).raft().isPresent());
-            change(cluster, new GroupChange.Add(added, _ -> Optional.empty()), ids -> ids.contains(added.id()));
-            change(cluster, new GroupChange.Remove(removed), ids -> !ids.contains(removed));
+            cluster.stopAll();
+            backUp(directory, restored);
+            founders.stream().filter(id -> election || !id.equals(removed)).forEach(cluster::start);
+            cluster.commit(new Command.Noop());
+            if (election) {
+                long elected = cluster.leader().group().index();
+                patiently().until(() -> cluster.member(removed).loggedGroup().index() >= elected);
+                cluster.stop(removed);
+            }
+            MemberId added = startJoiner(cluster, "d");
+            add(cluster, added);
+            remove(cluster, removed);
             cluster.stopAll();
 
-            Copies.empty(home);
-            Copies.copy(backup, home);
+            restore(directory, restored);
             cluster.start(removed, founders);
-            cluster.start(restored, List.of(restored, founders.get(2), added.id()));
+            cluster.start(restored, List.of(restored, founders.get(2), added));
 
             patiently().until(() -> cluster.member(removed).raft().isPresent());
+
             patiently()
-                    .during(Duration.ofSeconds(1))
+                    .during(Duration.ofSeconds(3))
                     .untilAsserted(() ->
                             assertThat(cluster.member(restored).waitingFor()).isPresent());
         }
+    }
+
+    /** The backup is from the time when the joiner waited to be added. Member c has never met the joiner. */
+    @Test
+    void joinerWithAnEmptyLogCastsNoRaftVote(@TempDir Path directory) throws Exception {
+        try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
+            cluster.enrol();
+            cluster.awaitEqualLedgers();
+            MemberId a = cluster.ids().get(0);
+            MemberId b = cluster.ids().get(1);
+            MemberId c = cluster.ids().get(2);
+            cluster.stop(c);
+            MemberId d = startJoiner(cluster, "d");
+            cluster.stop(d);
+            backUp(directory, d);
+            cluster.start(d);
+            patiently().until(() -> cluster.member(d).raft().isPresent());
+            add(cluster, d);
+            ElectionTimer.elect(leaderBecomes(cluster, a), cluster.members());
+            remove(cluster, b);
+            cluster.kill(b);
+            List<MemberId> now = List.of(a, c, d);
+
+            cluster.kill(d);
+            cluster.start(c, now);
+            cluster.commit(new Command.Noop());
+            patiently().until(() -> cluster.member(c).loggedGroup().settled()
+                    && cluster.member(c).loggedGroup().voters().equals(Set.copyOf(now)));
+            cluster.kill(c);
+            cluster.start(d, now);
+            // Only a and d have this entry.
+            cluster.commit(new Command.Noop());
+            cluster.stopAll();
+
+            restore(directory, d);
+            cluster.start(c, now);
+            cluster.start(d, now);
+
+            assertNoLeader(cluster);
+        }
+    }
+
+    private static RatisClusterMember leaderBecomes(RaftCluster cluster, MemberId id) {
+        patiently().ignoreExceptionsInstanceOf(CompletionException.class).until(() -> {
+            RatisClusterMember leader = cluster.leader();
+            if (!leader.self().equals(id)) {
+                leader.transferLeadership(Optional.of(id), RaftCluster.PATIENCE).join();
+            }
+            return cluster.member(id).leadership().ready();
+        });
+        return cluster.member(id);
+    }
+
+    private static void assertNoLeader(RaftCluster cluster) {
+        patiently()
+                .during(Duration.ofSeconds(8))
+                .untilAsserted(() -> assertThat(cluster.members())
+                        .noneMatch(member -> member.leadership().ready()));
+    }
+
+    private static void backUp(Path directory, MemberId id) throws IOException {
+        Copies.copy(directory.resolve(id.name()), directory.resolve("backup"));
+    }
+
+    private static void restore(Path directory, MemberId id) throws IOException {
+        Copies.empty(directory.resolve(id.name()));
+        Copies.copy(directory.resolve("backup"), directory.resolve(id.name()));
+    }
+
+    private static MemberId startJoiner(RaftCluster cluster, String name) {
+        MemberId id = cluster.joiner(name, false).id();
+        cluster.start(id);
+        patiently().until(() -> cluster.member(id).raft().isPresent());
+        return id;
+    }
+
+    private static void add(RaftCluster cluster, MemberId id) {
+        MemberSettings.Member member = cluster.configured(id);
+        change(cluster, new GroupChange.Add(member, _ -> Optional.empty()), ids -> ids.contains(id));
+    }
+
+    private static void remove(RaftCluster cluster, MemberId id) {
+        change(cluster, new GroupChange.Remove(id), ids -> !ids.contains(id));
     }
 
     /** With one member stopped, a busy machine can depose the leader during the change, whose outcome is then unknown. */

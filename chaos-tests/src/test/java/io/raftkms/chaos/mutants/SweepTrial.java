@@ -19,22 +19,42 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The stalls of the disk sweep in {@code consensus}, which treats every fsync of every event alike. A mutant goes through
- * them until one of the sweep's rules of durability is broken. The sound signer goes through all of them.
- */
-final class StalledFsyncs extends Trial {
+/** A part of the disk sweep in {@code consensus}. A mutant goes through it until a rule is broken, and the sound signer to its end. */
+final class SweepTrial extends Trial {
     private static final Limit LIMIT = new Limit(Integer.MAX_VALUE, Duration.ofMinutes(20));
 
     private static final List<String> EVENTS =
             List.of("CANDIDACY", "VOTE", "SNAPSHOT", "INSTALLATION", "TRUNCATION", "INSTALLATION_OVER_CONFLICT");
 
-    /** How the sweep prints a broken rule. */
-    private static final Pattern BROKEN_RULE =
-            Pattern.compile("\\b(ANSWERED|COMMITTED|APPLIED|ACKNOWLEDGED|ANNOUNCED)=");
+    private final List<String> selections;
+    private final Pattern brokenRule;
+    private final String finder;
 
-    StalledFsyncs() {
-        super("stalled fsyncs", "Each fsync of the disk sweep stalls during an election.", LIMIT);
+    /** @param brokenRule how the sweep prints what the finder stands for */
+    private SweepTrial(String name, String what, List<String> selections, String brokenRule, String finder) {
+        super(name, what, LIMIT);
+        this.selections = selections;
+        this.brokenRule = Pattern.compile(brokenRule);
+        this.finder = finder;
+    }
+
+    /** Treats every fsync of every event alike, and checks the rules of durability. */
+    static SweepTrial stalledFsyncs() {
+        return new SweepTrial(
+                "stalled fsyncs",
+                "Each fsync of the disk sweep stalls during an election.",
+                EVENTS.stream().map(event -> event + "=STALL").toList(),
+                "\\b(ANSWERED|COMMITTED|APPLIED|ACKNOWLEDGED|ANNOUNCED)=",
+                Finding.S2);
+    }
+
+    static SweepTrial bareMajorities() {
+        return new SweepTrial(
+                "bare majorities",
+                "The power fails at each fsync of a replacement, and each bare majority starts.",
+                List.of("REPLACEMENT=MAJORITY without"),
+                "^sweep: FAILED .*the majority .*a signature",
+                Finding.NO_SIGNATURE);
     }
 
     @Override
@@ -54,8 +74,8 @@ final class StalledFsyncs extends Trial {
                     } else if (line.startsWith("sweep: FAILED")) {
                         notes.add(line);
                     }
-                    if (BROKEN_RULE.matcher(line).find()) {
-                        findings.add(new Finding(Finding.S2, line, 0));
+                    if (brokenRule.matcher(line).find()) {
+                        findings.add(new Finding(finder, line, 0));
                         break;
                     }
                 }
@@ -72,7 +92,7 @@ final class StalledFsyncs extends Trial {
         }
     }
 
-    private static ProcessBuilder sweep(Program build, Path directory) throws IOException, InterruptedException {
+    private ProcessBuilder sweep(Program build, Path directory) throws IOException, InterruptedException {
         Path home = build.home();
         List<Path> tests =
                 List.of(home.resolve("consensus/target/test-classes"), home.resolve("chaos-tests/target/lib/*"));
@@ -88,7 +108,7 @@ final class StalledFsyncs extends Trial {
                 "-cp",
                 classPath,
                 "io.raftkms.consensus.cluster.DiskSweep");
-        EVENTS.forEach(event -> sweep.command().add(event + "=STALL"));
+        sweep.command().addAll(selections);
         sweep.environment()
                 .put("LD_PRELOAD", FaultLibrary.compile(home, directory).file().toString());
         sweep.environment()
