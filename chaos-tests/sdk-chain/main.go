@@ -1,5 +1,5 @@
 // Command simd is a node of a test chain that jails and slashes as production chains do: it consists of the Cosmos SDK's own auth, bank,
-// staking, distribution, slashing and evidence modules. It has no x/gov and no x/upgrade; `start --halt-height` halts it for an upgrade.
+// staking, distribution, slashing, evidence and upgrade modules. It has no x/gov: upgrade.go shows how to schedule an upgrade.
 // .ci/nodes builds it, and the suites year, chains and rotation in chaos-tests/suites run it.
 package main
 
@@ -38,6 +38,7 @@ import (
 	_ "github.com/cosmos/cosmos-sdk/x/slashing"
 	"github.com/cosmos/cosmos-sdk/x/staking"
 	stakingkeeper "github.com/cosmos/cosmos-sdk/x/staking/keeper"
+	upgradekeeper "github.com/cosmos/cosmos-sdk/x/upgrade/keeper"
 	"github.com/spf13/cobra"
 )
 
@@ -47,10 +48,10 @@ modules:
     config:
       "@type": cosmos.app.runtime.v1alpha1.Module
       app_name: simd
-      pre_blockers: [auth]
+      pre_blockers: [upgrade, auth]
       begin_blockers: [distribution, slashing, evidence, staking]
       end_blockers: [staking, bank]
-      init_genesis: [auth, bank, distribution, staking, slashing, genutil, evidence, consensus]
+      init_genesis: [auth, bank, distribution, staking, slashing, genutil, evidence, upgrade, consensus]
       override_store_keys: [{module_name: auth, kv_store_key: acc}]
   - name: auth
     config:
@@ -67,6 +68,7 @@ modules:
   - {name: distribution, config: {"@type": cosmos.distribution.module.v1.Module}}
   - {name: slashing, config: {"@type": cosmos.slashing.module.v1.Module}}
   - {name: evidence, config: {"@type": cosmos.evidence.module.v1.Module}}
+  - {name: upgrade, config: {"@type": cosmos.upgrade.module.v1.Module}}
   - {name: genutil, config: {"@type": cosmos.genutil.module.v1.Module}}
   - {name: consensus, config: {"@type": cosmos.consensus.module.v1.Module}}
   - {name: tx, config: {"@type": cosmos.tx.config.v1.Config}}
@@ -87,12 +89,14 @@ func modules(logger log.Logger) depinject.Config {
 // load opens the application at its newest height.
 func load(logger log.Logger, db dbm.DB, options servertypes.AppOptions) (*runtime.App, codec.Codec, *stakingkeeper.Keeper) {
 	var (
-		builder *runtime.AppBuilder
-		cdc     codec.Codec
-		keeper  *stakingkeeper.Keeper
+		builder  *runtime.AppBuilder
+		cdc      codec.Codec
+		keeper   *stakingkeeper.Keeper
+		upgrades *upgradekeeper.Keeper
 	)
-	must(depinject.Inject(modules(logger), &builder, &cdc, &keeper))
+	must(depinject.Inject(depinject.Configs(modules(logger), depinject.Supply(options)), &builder, &cdc, &keeper, &upgrades))
 	app := builder.Build(db, server.DefaultBaseappOptions(options)...)
+	prepareUpgrades(app, upgrades, options)
 	must(app.Load(true))
 	return app, cdc, keeper
 }
@@ -152,6 +156,6 @@ func main() {
 	}}
 	root.AddCommand(genutilcli.InitCmd(basics, home), genutilcli.Commands(base.TxConfig, basics, home), keys.Commands(),
 		server.StatusCommand(), queries(), transactions(base))
-	server.AddCommands(root, home, newApp, export, func(*cobra.Command) {})
+	server.AddCommands(root, home, newApp, export, addUpgradeFlags)
 	must(svrcmd.Execute(root, "", home))
 }
