@@ -1,6 +1,6 @@
 #!/bin/sh
 # The commands that run inside a member's pod: the init container, the member, its probes, its preStop hook, joining
-# with an invitation, and the two steps of first-start.
+# with an invitation, applying notify.toml, and the two steps of first-start.
 # A pod never fills an empty volume automatically, because the volume may be the replacement for a lost volume.
 set -eu
 umask 077
@@ -9,6 +9,7 @@ home=$volume/home
 staged=$volume/staged
 joined=$volume/joined
 original=/original/home.tar
+notify_secret=/notify/notify.toml
 # This file exists if the preStop hook drained the member. An operator's drain does not create it.
 drained=$volume/drained-for-stop
 # /tmp outlives a container, but not its pod.
@@ -32,6 +33,19 @@ field() { sed -n "s/^ *\"$1\" : \"\(.*\)\",\$/\1/p"; }
 
 # Kubernetes can give the group access to all files when it mounts a volume, and raftkms refuses a key that others can read.
 make_private() { find "$1" ! -type l -perm /077 -exec chmod go= {} +; }
+
+# The link keeps the tokens off the volume, and follows changes of the Secret. raftkms accepts the mounted file, because
+# only the pod's group can read it.
+link_notify() {
+  link=$home/notify.toml
+  if [ ! -f "$notify_secret" ]; then
+    [ "$(readlink "$link")" != "$notify_secret" ] || rm "$link"
+  elif [ -e "$link" ] && [ ! -L "$link" ]; then
+    echo "The Secret's notify.toml is ignored, because $link exists. Delete that file to use the Secret." >&2
+  elif [ "$(readlink "$link")" != "$notify_secret" ]; then
+    ln -sfT "$notify_secret" "$link"
+  fi
+}
 
 await_home() {
   trap 'exit 143' TERM
@@ -99,6 +113,8 @@ run() {
   pause=10
   while [ ! -e "$refused" ]; do
     make_private "$home"
+    # A full disk must not keep the member from starting.
+    link_notify || true
     tried=$(fingerprint)
     supervise
     case $code in
@@ -187,5 +203,6 @@ case ${1:-} in
   join) join_cluster ;;
   identity | stage | run | alive | ready | drain) "$1" ;;
   place) place "$2" ;;
-  *) fail "usage: member.sh await-home | join | identity | stage | place NAME.NONCE | run | alive | ready | drain" ;;
+  notify) link_notify && "$program" reload -c "$home/raftkms.toml" ;;
+  *) fail "usage: member.sh await-home | join | identity | stage | place NAME.NONCE | run | alive | ready | drain | notify" ;;
 esac

@@ -47,8 +47,8 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       initContainers:
-        # Waits on an empty volume until `member.sh join` or first-start fills it. Only this container sees the Secret, and
-        # only its own pod's part.
+        # Waits on an empty volume until `member.sh join` or first-start fills it. Only this container sees the Secret
+        # raftkms-homes, and only its own pod's part.
         - name: home
           image: raftkms
           command: [sh, /scripts/member.sh, await-home]
@@ -115,12 +115,19 @@ spec:
             - {name: home, mountPath: /var/lib/raftkms}
             - {name: scripts, mountPath: /scripts, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: notify, mountPath: /notify, readOnly: true}
       volumes:
         - name: scripts
           configMap:
             name: raftkms-scripts
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
+        # The targets of messages, under the key notify.toml. They also need a rule in network.yaml.
+        - name: notify
+          secret:
+            secretName: raftkms-notify
+            optional: true
+            defaultMode: 0440
         # Only the script first-start needs this; delete the Secret afterwards.
         - name: originals
           secret:

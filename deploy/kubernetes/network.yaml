@@ -73,3 +73,6 @@ spec:
       ports:
         - {port: 5353, protocol: UDP}
         - {port: 5353, protocol: TCP}
+    # Uncomment this rule if the members send messages (notify.toml). Telegram, Discord, Slack and PagerDuty use port 443.
+    # - ports:
+    #     - {port: 443, protocol: TCP}

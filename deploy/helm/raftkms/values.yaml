@@ -44,6 +44,14 @@ resources: {}
 env: []
 extraVolumeMounts: []
 
+# Messages to Telegram, Discord, Slack, PagerDuty or a webhook (docs/containers.md).
+notify:
+  # A Secret in the release's namespace that has the key notify.toml. If it is set, the network policy allows the ports below.
+  existingSecret: ""
+  ports: [443]
+  # Limits those ports to these peers, such as [{ipBlock: {cidr: 203.0.113.0/24}}].
+  peers: []
+
 networkPolicy:
   enabled: true
   # Limits port 53 to these peers, such as [{ipBlock: {cidr: 10.96.0.10/32}}].

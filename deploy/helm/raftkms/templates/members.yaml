@@ -13,6 +13,7 @@
 {{- end }}
 {{- range $pod.volumes }}
   {{- if eq .name "scripts" }}{{ $_ = set .configMap "name" (include "raftkms.scripts" $) }}{{ end }}
+  {{- if eq .name "notify" }}{{ include "raftkms.set" (list .secret (dict "secretName" ($.Values.notify).existingSecret)) }}{{ end }}
 {{- end }}
 {{- $_ = set $pod "volumes" (concat $pod.volumes .Values.extraVolumes) }}
 

@@ -12,3 +12,6 @@ raftkms_relay_hosts: []
 raftkms_ssh: ssh
 # Timeout in seconds for each wait for the cluster.
 raftkms_wait: 120
+# The text of notify.toml, which the role writes on every member and applies with a reload. It contains tokens, so keep it
+# in Ansible Vault. If it is empty, the role leaves the members' files as they are.
+raftkms_notify: ""

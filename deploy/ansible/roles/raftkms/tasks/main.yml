@@ -7,9 +7,10 @@
       - raftkms_action in ['install', 'upgrade']
       - raftkms_action == 'install' or raftkms_package | length > 0
       - raftkms_relay_hosts is not string
+      - raftkms_notify is not mapping
     fail_msg: >-
       Set raftkms_cluster_dir. raftkms_action is install or upgrade, an upgrade needs raftkms_package,
-      and raftkms_relay_hosts is a list.
+      raftkms_relay_hosts is a list, and raftkms_notify is the text of notify.toml.
     quiet: true
   run_once: true
 
@@ -34,3 +35,30 @@
   ansible.builtin.debug:
     var: raftkms_result.stdout_lines
   run_once: true
+
+- name: Configure messages
+  when: raftkms_notify | length > 0
+  delegate_to: localhost
+  become: false
+  run_once: true
+  block:
+    - name: Write notify.toml and reload
+      ansible.builtin.command:
+        argv: >-
+          {{ ['bash', role_path ~ '/files/notify.sh', raftkms_cluster_dir | expanduser]
+             + (['--check'] if ansible_check_mode else []) }}
+        stdin: "{{ raftkms_notify }}"
+      environment:
+        RAFTKMS_SSH: "{{ raftkms_ssh }}"
+      no_log: true
+      check_mode: false
+      register: raftkms_notify_result
+      changed_when: raftkms_notify_result.stdout_lines | default([]) | select('match', '[1-9][0-9]* (planned )?changes') | list | length > 0
+      # no_log hides the error, so the next task reports it.
+      failed_when: false
+
+    - name: Show the result for notify.toml
+      ansible.builtin.assert:
+        that: raftkms_notify_result.rc | default(1) == 0
+        success_msg: "{{ raftkms_notify_result.stdout | default('') }}"
+        fail_msg: "{{ raftkms_notify_result.stderr | default('notify.sh could not be run') }}"
