@@ -399,7 +399,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: raftkms
             exp_annotations:
               summary: "raftkms will stop signing if one more member fails. Run `sudo raftkms status` to see which members are unreachable or lack a key or share."
@@ -553,7 +553,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: raftkms
               address: AB12
             exp_annotations:
@@ -579,7 +579,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: raftkms
               instance: a:26680
               address: AB12
@@ -1168,7 +1168,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: relay
               instance: node:26679
             exp_annotations:
@@ -1220,7 +1220,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: relay
               instance: node:26679
             exp_annotations:
@@ -1250,7 +1250,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels:
-              severity: critical
+              severity: warning
               job: relay
               instance: node:26679
             exp_annotations:
