@@ -56,6 +56,7 @@ jobs:
           - chaos-tests/suites/rotation
           - chaos-tests/suites/status
           - chaos-tests/suites/notify
+          - chaos-tests/suites/jail
           - chaos-tests/suites/missed 1
           - RAFTKMS_ALL=yes chaos-tests/suites/monitoring
           # Key devices
