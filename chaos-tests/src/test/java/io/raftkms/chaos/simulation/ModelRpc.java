@@ -246,7 +246,8 @@ final class ModelRpc {
                     case CONSENSUS_STATE -> VOTES;
                     case COMMIT -> "/commit?height=" + question.height();
                     case VALIDATORS -> "/validators" + (question.height() == 0 ? "" : "?height=" + question.height());
-                    case SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD, CONSUMER_PORT, UPGRADE_PLAN -> "/abci_query";
+                    case SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD, CONSUMER_PORT, UPGRADE_PLAN ->
+                        "/abci_query";
                 });
         return RpcAnswers.ofNode(chain, relays.indexOf(relay), uri)
                 .filter(any -> open && (independent || !fails(uri)))

@@ -88,8 +88,9 @@ class RestoredLogTest {
             cluster.kill(d);
             cluster.start(c, now);
             cluster.commit(new Command.Noop());
-            patiently().until(() -> cluster.member(c).loggedGroup().settled()
-                    && cluster.member(c).loggedGroup().voters().equals(Set.copyOf(now)));
+            patiently()
+                    .until(() -> cluster.member(c).loggedGroup().settled()
+                            && cluster.member(c).loggedGroup().voters().equals(Set.copyOf(now)));
             cluster.kill(c);
             cluster.start(d, now);
             // Only a and d have this entry.

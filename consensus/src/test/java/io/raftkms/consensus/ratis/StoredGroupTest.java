@@ -24,7 +24,8 @@ class StoredGroupTest {
     void usesTheConfiguredMembersWithoutALog() {
         StoredGroup stored = StoredGroup.of(List.of(), B.id(), List.of(A, B, C), FOUNDERS, FOUNDERS::contains);
 
-        assertThat(stored).isEqualTo(new StoredGroup(GroupConfiguration.configured(List.of(A, B, C)), List.of(), Set.of()));
+        assertThat(stored)
+                .isEqualTo(new StoredGroup(GroupConfiguration.configured(List.of(A, B, C)), List.of(), Set.of()));
     }
 
     @Test

@@ -139,7 +139,7 @@ public final class CommandIndex {
                         new Entry("status", "Show whether every chain signs, and what to fix"),
                         new Entry("top", "Watch the cluster's status live"),
                         new Entry("notify", "Test the messages that the cluster sends to you"),
-                    new Entry("audit", "Verify and read a member's audit log"),
+                        new Entry("audit", "Verify and read a member's audit log"),
                         new Entry("log", "Inspect a member's Raft log"),
                         new Entry("version", "Show the version")),
                 task(

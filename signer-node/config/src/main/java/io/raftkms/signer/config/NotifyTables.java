@@ -47,8 +47,8 @@ final class NotifyTables {
     private static final Table SLACK =
             new Table("[[slack]]", "Sends messages to a Slack channel.", List.of(SLACK_URL, FROM_DEGRADED));
 
-    private static final Key<String> ROUTING_KEY = Key.required(
-            "routing_key", NotifyValues.ROUTING_KEY, "Integration key of an Events API v2 integration.");
+    private static final Key<String> ROUTING_KEY =
+            Key.required("routing_key", NotifyValues.ROUTING_KEY, "Integration key of an Events API v2 integration.");
     private static final Key<URI> EVENTS_URL = Key.optional(
             "url",
             NotifyValues.HTTPS_URL,

@@ -90,7 +90,10 @@ class NotifyFileTest {
                         new NotifyTarget.PagerDuty(
                                 "pagerduty", DOWN, URI.create("https://events.pagerduty.com/v2/enqueue"), KEY),
                         new NotifyTarget.Webhook(
-                                "webhook", DEGRADED, URI.create("http://zqzq.internal:9000/hook"), Optional.of("zqzq==")),
+                                "webhook",
+                                DEGRADED,
+                                URI.create("http://zqzq.internal:9000/hook"),
+                                Optional.of("zqzq==")),
                         new NotifyTarget.Heartbeat(
                                 "heartbeat", URI.create("https://kuma.example/api/push/zqzq?status=up&msg=OK&ping=")));
     }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.program;
 
-import io.raftkms.signer.cli.status.NotifyCommand;
 import io.raftkms.signer.cli.ClusterCommand;
 import io.raftkms.signer.cli.CommandIndex;
 import io.raftkms.signer.cli.audit.AuditCommand;
@@ -20,6 +19,7 @@ import io.raftkms.signer.cli.log.LogCommand;
 import io.raftkms.signer.cli.state.PauseCommand;
 import io.raftkms.signer.cli.state.ResumeCommand;
 import io.raftkms.signer.cli.state.StateCommand;
+import io.raftkms.signer.cli.status.NotifyCommand;
 import io.raftkms.signer.cli.status.StatusCommand;
 import io.raftkms.signer.cli.status.TopCommand;
 import io.raftkms.signer.lab.bench.BenchCommand;

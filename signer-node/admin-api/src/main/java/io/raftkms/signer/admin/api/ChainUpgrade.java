@@ -1,8 +1,8 @@
 package io.raftkms.signer.admin.api;
 
-import io.raftkms.consensus.message.DurationText;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkms.consensus.message.DurationText;
 import io.raftkms.protocol.privval.PrintableText;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ChainUpgrade(String name, long height, @Nullable Long inMs) {
+public record ChainUpgrade(
+        String name, long height, @Nullable Long inMs) {
     /** For people: {@code upgrade "v21" at height 5000}. */
     public String title() {
         return "upgrade " + PrintableText.quote(name) + " at height " + height;

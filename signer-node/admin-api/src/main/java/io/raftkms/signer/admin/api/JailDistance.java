@@ -1,10 +1,10 @@
 package io.raftkms.signer.admin.api;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.message.DurationText;
 import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,20 @@ public record JailDistance(
             @Nullable Long jailBlock,
             @Nullable Long jailInMs,
             @Nullable String jailedUntil) {
-        this(address, standing, height, window, allowed, missed, jailBlock, jailInMs, jailedUntil, false, false, false, false);
+        this(
+                address,
+                standing,
+                height,
+                window,
+                allowed,
+                missed,
+                jailBlock,
+                jailInMs,
+                jailedUntil,
+                false,
+                false,
+                false,
+                false);
     }
 
     /** The estimate after so many further blocks, all of which the validator has missed. */
@@ -114,7 +127,8 @@ public record JailDistance(
         }
         Optional<String> time = Optional.ofNullable(jailInMs).map(ms -> " about " + DurationText.ofMillis(ms));
         if (firstWindow) {
-            String block = "block " + jailBlock + time.map(text -> ", in" + text).orElse("");
+            String block =
+                    "block " + jailBlock + time.map(text -> ", in" + text).orElse("");
             return certain
                     ? ", and it will be jailed at " + block + ", even if it signs"
                     : ", and it cannot be jailed before " + block;

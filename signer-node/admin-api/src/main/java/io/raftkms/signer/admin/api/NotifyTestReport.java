@@ -12,7 +12,9 @@ public record NotifyTestReport(List<Result> results) {
      * @param failure null if the target has accepted the message
      */
     public record Result(
-            String member, @Nullable String target, @Nullable String failure) {}
+            String member,
+            @Nullable String target,
+            @Nullable String failure) {}
 
     public NotifyTestReport {
         results = List.copyOf(results);

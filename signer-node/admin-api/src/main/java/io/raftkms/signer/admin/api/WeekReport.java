@@ -88,6 +88,10 @@ public record WeekReport(
             String time,
             long durationMs,
             boolean ongoing,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cause,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String explanation) {}
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String cause,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String explanation) {}
 }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.calls;
 
-import io.raftkms.signer.admin.api.NotifyTestReport;
 import io.raftkms.signer.admin.api.AddMemberRequest;
 import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.AdmitReport;
@@ -43,6 +42,7 @@ import io.raftkms.signer.admin.api.LoweringRequest;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.MissedReport;
 import io.raftkms.signer.admin.api.MissedRequest;
+import io.raftkms.signer.admin.api.NotifyTestReport;
 import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.api.PhaseTotals;

@@ -24,8 +24,8 @@ final class CatchingUp {
                                                 && chain.keys().isEmpty())
                                         .anyMatch(chain -> mayLackEnrolment(report, chain))));
         return catchesUp
-                ? Optional.of(ProblemKind.MEMBER_STARTING
-                        .seen("member " + report.self() + " is catching up", "wait a few seconds"))
+                ? Optional.of(ProblemKind.MEMBER_STARTING.seen(
+                        "member " + report.self() + " is catching up", "wait a few seconds"))
                 : Optional.empty();
     }
 

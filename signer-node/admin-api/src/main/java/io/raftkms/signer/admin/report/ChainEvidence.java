@@ -1,16 +1,16 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.signer.admin.api.Standing;
-import io.raftkms.signer.admin.api.ChainUpgrade;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.NodeFacts;
+import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.KeyTable.Row;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.ArrayList;
@@ -264,7 +264,8 @@ record ChainEvidence(
     Optional<JailDistance> jail() {
         boolean current = rpcTrouble().isEmpty() && seesNewestBlock();
         return lastCounts()
-                .filter(distance -> inUse().stream().anyMatch(key -> key.address().equals(distance.address())))
+                .filter(distance ->
+                        inUse().stream().anyMatch(key -> key.address().equals(distance.address())))
                 .map(distance -> current ? distance : distance.afterMissing(unseenMisses(), nodes().blockMillis()))
                 .min(Comparator.comparing((JailDistance distance) ->
                                 !distance.is(Standing.TOMBSTONED) && !distance.is(Standing.JAILED))
@@ -286,7 +287,8 @@ record ChainEvidence(
 
     /** The upgrade that the chain has not reached yet. */
     Optional<ChainUpgrade> nextUpgrade() {
-        return observed.filter(seen -> seen.upgrade() != null && seen.height() < seen.upgrade().height())
+        return observed.filter(seen ->
+                        seen.upgrade() != null && seen.height() < seen.upgrade().height())
                 .map(ChainObservation::upgrade);
     }
 
@@ -294,8 +296,8 @@ record ChainEvidence(
     Optional<ChainUpgrade> stoppedAtUpgrade() {
         return observed.map(ChainObservation::upgrade)
                 .filter(upgrade -> !keepsPace() || !nodeAsks() || haltedAt().isPresent())
-                .filter(upgrade -> inUse().stream()
-                        .anyMatch(key -> Math.abs(key.mark().height() - upgrade.height()) <= 1));
+                .filter(upgrade ->
+                        inUse().stream().anyMatch(key -> Math.abs(key.mark().height() - upgrade.height()) <= 1));
     }
 
     /** Why the leader cannot read the chain; empty if it can, and for a chain without RPC. */

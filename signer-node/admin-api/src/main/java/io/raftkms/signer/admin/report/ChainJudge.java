@@ -297,7 +297,9 @@ final class ChainJudge {
                         || !refusal.reason().equals(Optional.of(ReasonCode.HEIGHT_REGRESSION)));
         return keys.find()
                 .or(() -> mismatch(request))
-                .or(() -> ofNodeAndChain(request).map(new Resumption(report, chain, requests)::explain).map(nodes::withUpgrade));
+                .or(() -> ofNodeAndChain(request)
+                        .map(new Resumption(report, chain, requests)::explain)
+                        .map(nodes::withUpgrade));
     }
 
     /**
@@ -393,7 +395,8 @@ final class ChainJudge {
                     Optional<JailDistance> jail = chain.jail(key);
                     String headline = "the validator of " + chain.id() + " is "
                             + jail.map(JailDistance::sentence).orElse("not in the validator set (jailed or inactive)");
-                    Advice unjail = jail.map(known -> new JailTroubles(chain.id(), known).wayBack()).orElseGet(() -> wayBack(key));
+                    Advice unjail = jail.map(known -> new JailTroubles(chain.id(), known).wayBack())
+                            .orElseGet(() -> wayBack(key));
                     Problem why = first.map(ChainTrouble::why)
                             .map(also -> also.code()
                                     .because(

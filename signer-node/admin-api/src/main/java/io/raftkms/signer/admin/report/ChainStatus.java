@@ -1,9 +1,9 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.signer.admin.api.ChainUpgrade;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;

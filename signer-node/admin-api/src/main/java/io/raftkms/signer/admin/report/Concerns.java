@@ -89,7 +89,8 @@ final class Concerns {
                     HALTED,
                     NOT_ENROLLED -> {
                 ProblemCode code = trouble.why().code();
-                boolean counted = code == ProblemKind.MISSED_BLOCKS || trouble.state() == ChainState.MISSING_FROM_COMMITS;
+                boolean counted =
+                        code == ProblemKind.MISSED_BLOCKS || trouble.state() == ChainState.MISSING_FROM_COMMITS;
                 yield Optional.of(waits ? waiting(chain, code) : counted ? Concern.MISSING_BLOCKS : lost);
             }
         };
@@ -97,7 +98,8 @@ final class Concerns {
 
     /** A link forgets its last signature when its process restarts. A key that has never signed here is being prepared. */
     private static Concern stopped(ChainEvidence chain) {
-        Optional<Long> silentMs = chain.lastSignedMs().or(() -> connectedMs(chain).filter(_ -> chain.hasSigned()));
+        Optional<Long> silentMs =
+                chain.lastSignedMs().or(() -> connectedMs(chain).filter(_ -> chain.hasSigned()));
         return exceeds(silentMs, LONGEST_PAUSE) ? Concern.OVERDUE : Concern.STOPPED;
     }
 

@@ -1,8 +1,8 @@
 package io.raftkms.signer.admin.report;
 
-import java.time.Duration;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ public final class ExpiredCertificates {
     static boolean anyExpiresWithinAWeek(ClusterReport report) {
         return report.answering(report.self())
                 .map(self -> self.facts().timeMs())
-                .flatMap(time -> among(report.members(), Instant.ofEpochMilli(time).plus(Duration.ofDays(7))))
+                .flatMap(time ->
+                        among(report.members(), Instant.ofEpochMilli(time).plus(Duration.ofDays(7))))
                 .isPresent();
     }
 

@@ -56,7 +56,11 @@ final class Problems {
         causes.addAll(reported);
         chains.stream()
                 .filter(chain -> !chain.signs())
-                .forEach(chain -> causes.add(chain.why().as(judge(chain.chainId()).concern().map(Concern::severity).orElse(Verdict.OK))));
+                .forEach(chain -> causes.add(chain.why()
+                        .as(judge(chain.chainId())
+                                .concern()
+                                .map(Concern::severity)
+                                .orElse(Verdict.OK))));
         chains.stream()
                 .map(ChainStatus::chainId)
                 .filter(id -> cluster.unfitStandbys(id) > 0)

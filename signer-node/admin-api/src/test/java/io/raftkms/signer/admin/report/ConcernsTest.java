@@ -66,7 +66,9 @@ class ConcernsTest {
         JailDistance jail = new JailDistance(ADDRESS, standing, 200, 1000, 100, missed, block, null, null);
         cluster.observed = List.of(seen(inSet).with(standing == null ? List.of() : List.of(jail)));
 
-        assertThat(problems()).map(ProblemReport::concern).isEqualTo(Stream.ofNullable(concern).toList());
+        assertThat(problems())
+                .map(ProblemReport::concern)
+                .isEqualTo(Stream.ofNullable(concern).toList());
         if (standing != null && concern != null) {
             assertThat(problems().getFirst().cause()).contains(jail.sentence());
         }
@@ -113,7 +115,9 @@ class ConcernsTest {
         assertThat(estimate.estimated()).isTrue();
         assertThat(estimate.missed()).isEqualTo(missed);
         assertThat(estimate.jailInMs()).isEqualTo((101 - missed) * 6000);
-        assertThat(problems()).map(ProblemReport::concern).isEqualTo(Stream.ofNullable(concern).toList());
+        assertThat(problems())
+                .map(ProblemReport::concern)
+                .isEqualTo(Stream.ofNullable(concern).toList());
     }
 
     @Test

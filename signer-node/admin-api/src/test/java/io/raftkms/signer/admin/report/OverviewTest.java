@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.report;
 
-import java.util.Optional;
 import static io.raftkms.consensus.message.Verdict.DEGRADED;
 import static io.raftkms.consensus.message.Verdict.DOWN;
 import static io.raftkms.consensus.message.Verdict.OK;
@@ -14,8 +13,8 @@ import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,7 +117,8 @@ class OverviewTest {
     }
 
     private static Optional<Verdict> severityOf(ChainState state) {
-        ChainEvidence chain = new SampleCluster(1).report().assessment().evidence().getFirst();
+        ChainEvidence chain =
+                new SampleCluster(1).report().assessment().evidence().getFirst();
         return Concerns.ofChain(chain, Optional.of(ChainTrouble.blocking(state, "a cause")), false)
                 .map(Concern::severity);
     }

@@ -1,8 +1,8 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;

@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -91,7 +91,9 @@ public final class ChainShowCommand extends MemberCommand<ChainView.Details> {
             return jail == null ? null : jail.sentence();
         }
         return jail.sentence()
-                + (jail.is(Standing.MISSING) && jail.jailBlock() != null && !jail.firstWindow() ? ", at block " + jail.jailBlock() : "")
+                + (jail.is(Standing.MISSING) && jail.jailBlock() != null && !jail.firstWindow()
+                        ? ", at block " + jail.jailBlock()
+                        : "")
                 + " (a window of " + jail.window() + " blocks, read at block " + jail.height() + ")";
     }
 

@@ -40,7 +40,9 @@ final class ChainTable {
             }
             if (chain.signs() && chain.atRisk()) {
                 lines.add("  at risk: "
-                        + (chain.slashing() == null ? "it has missed many blocks" : chain.slashing().sentence()));
+                        + (chain.slashing() == null
+                                ? "it has missed many blocks"
+                                : chain.slashing().sentence()));
             }
             if (chain.upgrade() != null) {
                 lines.add("  " + chain.upgrade().sentence());

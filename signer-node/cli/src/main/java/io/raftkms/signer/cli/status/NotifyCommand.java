@@ -1,15 +1,15 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.AdminRequest;
+import io.raftkms.signer.admin.api.NotifyTestReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.admin.api.AdminRequest;
-import io.raftkms.signer.admin.api.NotifyTestReport;
 import java.io.PrintWriter;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;

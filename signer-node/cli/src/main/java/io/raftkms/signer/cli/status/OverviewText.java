@@ -1,7 +1,5 @@
 package io.raftkms.signer.cli.status;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
@@ -11,12 +9,14 @@ import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.cli.console.Paragraph;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The text of {@code status}, which is also the top of {@code top}. Of each {@linkplain ProblemReport#group group} of problems, the
@@ -41,7 +41,8 @@ final class OverviewText {
         Stream<String> nextUpgrade = chains.values().stream()
                 .filter(chain -> chain.upgrade() != null)
                 .min(Comparator.comparing(chain -> chain.upgrade().inMs(), Comparator.nullsLast(Long::compare)))
-                .map(chain -> "next: " + chain.chainId() + ", " + chain.upgrade().sentence())
+                .map(chain ->
+                        "next: " + chain.chainId() + ", " + chain.upgrade().sentence())
                 .stream();
         return Stream.concat(Stream.of(overview.headline(), overview.cluster()), nextUpgrade)
                 .toList();

@@ -1,15 +1,15 @@
 package io.raftkms.signer.daemon.admin;
 
-import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.consensus.message.Verdict;
-import java.util.List;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.Optional;
 
 /**

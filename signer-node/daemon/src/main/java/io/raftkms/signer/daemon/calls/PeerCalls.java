@@ -1,7 +1,5 @@
 package io.raftkms.signer.daemon.calls;
 
-import io.raftkms.signer.admin.api.NotifyTestReport;
-import io.raftkms.signer.admin.api.NotifyState;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
@@ -21,6 +19,8 @@ import io.raftkms.signer.admin.api.JournalPage;
 import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.KeyPayload;
 import io.raftkms.signer.admin.api.LiveReport;
+import io.raftkms.signer.admin.api.NotifyState;
+import io.raftkms.signer.admin.api.NotifyTestReport;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Stretch;

@@ -117,7 +117,8 @@ public final class JailWatch {
 
     private JailDistance distance(
             ChainObservation chain, KeyObservation key, SlashingRecord record, Standing standing) {
-        Optional<Long> block = record.jailBlock().filter(_ -> standing == Standing.ACTIVE || standing == Standing.MISSING);
+        Optional<Long> block =
+                record.jailBlock().filter(_ -> standing == Standing.ACTIVE || standing == Standing.MISSING);
         boolean spared = block.isPresent() && record.isSpared();
         // Otherwise, blocks that the validator has signed since the read have not brought the jail nearer.
         long from =

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.daemon.admin.NotifyRoutes;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -27,6 +26,7 @@ import io.raftkms.signer.daemon.admin.LedgerCommands;
 import io.raftkms.signer.daemon.admin.MemberRoutes;
 import io.raftkms.signer.daemon.admin.MissedRoutes;
 import io.raftkms.signer.daemon.admin.MovePlans;
+import io.raftkms.signer.daemon.admin.NotifyRoutes;
 import io.raftkms.signer.daemon.admin.PageRoutes;
 import io.raftkms.signer.daemon.admin.PlanCommands;
 import io.raftkms.signer.daemon.admin.Planning;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.daemon.chain.UpgradeWatch;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.rule.KeyId;
@@ -16,6 +15,7 @@ import io.raftkms.signer.daemon.chain.MarkConfirmations;
 import io.raftkms.signer.daemon.chain.PreparedNodes;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
 import io.raftkms.signer.daemon.chain.TmkmsWatch;
+import io.raftkms.signer.daemon.chain.UpgradeWatch;
 import io.raftkms.signer.daemon.chain.VotingShare;
 import io.raftkms.signer.daemon.missed.JournalCopies;
 import io.raftkms.signer.daemon.missed.MemberObserver;
@@ -118,7 +118,10 @@ record ChainParts(
 
     /** What RPC shows about each chain; nothing unless this member leads. */
     List<ChainObservation> observations() {
-        return commits.observations().stream().map(jail::complete).map(upgrades::complete).toList();
+        return commits.observations().stream()
+                .map(jail::complete)
+                .map(upgrades::complete)
+                .toList();
     }
 
     void watch(Startup startup, ClusterParts cluster) {

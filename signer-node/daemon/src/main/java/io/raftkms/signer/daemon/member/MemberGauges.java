@@ -1,9 +1,5 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.admin.api.ChainUpgrade;
-import io.raftkms.signer.admin.report.Concern;
-import java.util.Objects;
-import java.util.Locale;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -15,10 +11,12 @@ import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.JailDistance;
 import io.raftkms.signer.admin.report.Assessment;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.daemon.PeriodicCheck;
@@ -34,7 +32,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -217,7 +217,8 @@ final class MemberGauges {
     private void ofUpgrades(Supplier<ClusterReport> status) {
         Map<MetricFamily, Function<ChainUpgrade, Optional<Double>>> ofUpgrade = Map.of(
                 MetricFamily.UPGRADE_HEIGHT, upgrade -> Optional.of((double) upgrade.height()),
-                MetricFamily.UPGRADE_SECONDS, upgrade -> Optional.ofNullable(upgrade.inMs()).map(ms -> ms / MILLIS));
+                MetricFamily.UPGRADE_SECONDS,
+                        upgrade -> Optional.ofNullable(upgrade.inMs()).map(ms -> ms / MILLIS));
         ofUpgrade.forEach((family, value) -> metrics.gauges(
                 family,
                 readings -> status.get()

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -20,6 +19,7 @@ import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.config.ReloadRules;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.daemon.admin.SiteDrills;
+import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.home.ReusedKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -13,6 +12,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.daemon.notify.Notifier;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.keys.KeyFaultException;

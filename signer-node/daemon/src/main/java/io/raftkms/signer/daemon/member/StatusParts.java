@@ -1,10 +1,10 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.signer.daemon.chain.HostLoad;
 import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.daemon.authority.MemberSuccession;
+import io.raftkms.signer.daemon.chain.HostLoad;
 import io.raftkms.signer.daemon.leadership.LeaderObstacle;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;

@@ -66,7 +66,8 @@ record Answer(int status, HttpHeaders headers, String text) {
         String value = header("Retry-After");
         return seconds(value)
                 .or(() -> date(value)
-                        .map(until -> capped(Duration.between(date(header("Date")).orElse(now), until))));
+                        .map(until ->
+                                capped(Duration.between(date(header("Date")).orElse(now), until))));
     }
 
     /** A number of seconds, which may have a fraction; empty for any other text. */

@@ -111,7 +111,8 @@ public final class Courier implements AutoCloseable {
             return new Delivery.Sent(call.pause(answer));
         }
         if (answer.isRedirect()) {
-            return new Delivery.Refused(status + "the server redirects, and raftkms follows no redirect; check the URL");
+            return new Delivery.Refused(
+                    status + "the server redirects, and raftkms follows no redirect; check the URL");
         }
         if (answer.isTemporary()) {
             String cause = answer.status() == Answer.TOO_MANY_REQUESTS

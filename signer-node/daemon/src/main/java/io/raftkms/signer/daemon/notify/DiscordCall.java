@@ -70,8 +70,10 @@ record DiscordCall(NotifyTarget.Discord target, Notice notice) implements Servic
     @Override
     public String refusal(Answer answer) {
         return switch (answer.status()) {
-            case 400 -> "Discord has refused the message; for a forum channel, add ?thread_id= and a thread's id to url";
-            case 401, 404 -> "the webhook was deleted, or url is wrong; copy the URL again from the channel's integrations";
+            case 400 ->
+                "Discord has refused the message; for a forum channel, add ?thread_id= and a thread's id to url";
+            case 401, 404 ->
+                "the webhook was deleted, or url is wrong; copy the URL again from the channel's integrations";
             case 403 -> "the webhook may not post there, or Discord blocks the address of this host";
             default -> "url is probably not a Discord webhook";
         };

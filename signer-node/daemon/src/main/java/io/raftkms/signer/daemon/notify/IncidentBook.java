@@ -2,8 +2,8 @@ package io.raftkms.signer.daemon.notify;
 
 import io.raftkms.signer.admin.api.ReportedIncident;
 import io.raftkms.signer.config.NotifyTarget;
-import java.time.InstantSource;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -68,7 +68,9 @@ final class IncidentBook {
 
     /** The incidents whose newest message the target has not accepted, and that this member is to send now. */
     List<ReportedIncident> pending(NotifyTarget target, Situation now) {
-        long latestMs = now.turn().isZero() ? Long.MAX_VALUE : clock.millis() - now.turn().toMillis();
+        long latestMs = now.turn().isZero()
+                ? Long.MAX_VALUE
+                : clock.millis() - now.turn().toMillis();
         return all().stream()
                 .filter(incident -> now.reports(incident.concern()) && isOwed(incident, target))
                 .filter(incident -> incident.message().timeMs() <= latestMs)

@@ -1,10 +1,8 @@
 package io.raftkms.signer.daemon.notify;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.NotifyState;
@@ -17,10 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -66,9 +66,8 @@ final class IncidentExchange implements PeerService<NotifyState, NotifyState> {
                 .map(MemberSettings.Member::id)
                 .filter(other -> !other.equals(member.self()))
                 .forEach(other -> {
-                    CompletableFuture<Void> unused = PeerCalls.INCIDENTS
-                            .ask(member, other, own, ANSWER)
-                            .thenAccept(reply -> take(other, reply));
+                    CompletableFuture<Void> unused =
+                            PeerCalls.INCIDENTS.ask(member, other, own, ANSWER).thenAccept(reply -> take(other, reply));
                 });
     }
 

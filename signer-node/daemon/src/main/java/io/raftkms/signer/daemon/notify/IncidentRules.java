@@ -1,15 +1,14 @@
 package io.raftkms.signer.daemon.notify;
 
-import io.raftkms.signer.admin.report.ChainState;
-import java.util.function.Predicate;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.ReportedIncident;
 import io.raftkms.signer.admin.api.ReportedIncident.Message;
+import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.config.NotifyTarget;
-import java.time.InstantSource;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -104,7 +104,8 @@ final class IncidentRules {
     }
 
     private boolean belongsTo(Trouble other, Trouble first) {
-        Duration apart = ages.of(other).present().minus(ages.of(first).present()).abs();
+        Duration apart =
+                ages.of(other).present().minus(ages.of(first).present()).abs();
         return other.concern() == first.concern()
                 || (other.severity() == first.severity() && apart.compareTo(TroubleAges.QUIET) < 0);
     }
@@ -192,7 +193,8 @@ final class IncidentRules {
         if (OF_THE_RECORD.stream().anyMatch(wasTold)) {
             return chain.slashing() == null || chain.slashing().estimated() || now.isDown(chainId);
         }
-        boolean unseenBlocks = wasTold.test(Concern.MISSING_BLOCKS) && !now.judged().contains(chainId);
+        boolean unseenBlocks =
+                wasTold.test(Concern.MISSING_BLOCKS) && !now.judged().contains(chainId);
         boolean stillPaused = wasTold.test(Concern.OVERDUE) && chain.chainState() == ChainState.PAUSED;
         return now.isDown(chainId) || unseenBlocks || stillPaused;
     }
@@ -209,11 +211,15 @@ final class IncidentRules {
         return incident.severity() == Verdict.DOWN
                 && !present.isEmpty()
                 && clock.millis() - incident.message().timeMs()
-                        >= (onlyExpiring ? REPEAT_EXPIRING : REPEAT).plus(now.turn()).toMillis();
+                        >= (onlyExpiring ? REPEAT_EXPIRING : REPEAT)
+                                .plus(now.turn())
+                                .toMillis();
     }
 
     private static Set<String> concerns(List<Trouble> troubles) {
-        return troubles.stream().map(trouble -> told(trouble.concern(), trouble.chain())).collect(Collectors.toSet());
+        return troubles.stream()
+                .map(trouble -> told(trouble.concern(), trouble.chain()))
+                .collect(Collectors.toSet());
     }
 
     private static String told(Concern concern, String chain) {

@@ -40,7 +40,8 @@ final class IncidentText {
         now.troubles().stream()
                 .filter(trouble -> incident.heights().containsKey(trouble.chain()))
                 .findFirst()
-                .ifPresent(left -> lines.add("Still " + left.severity() + ": " + left.problem().title()));
+                .ifPresent(left -> lines.add(
+                        "Still " + left.severity() + ": " + left.problem().title()));
         Message last = incident.message();
         return new Message(
                 timeMs, last.headline(), "RESOLVED: " + last.headline(), String.join("\n", lines), last.chains());

@@ -1,9 +1,9 @@
 package io.raftkms.signer.daemon.notify;
 
-import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;

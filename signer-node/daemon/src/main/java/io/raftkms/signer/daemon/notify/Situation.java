@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.notify;
 
-import java.util.Set;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -67,9 +67,17 @@ record Situation(
         long before = report.answering().stream()
                 .filter(member -> member.name().compareTo(report.self()) < 0)
                 .count();
-        boolean drill = report.answering().stream().anyMatch(member -> member.facts().drill() != null);
+        boolean drill =
+                report.answering().stream().anyMatch(member -> member.facts().drill() != null);
         Role role = overview.catchingUp() ? Role.UNINFORMED : role(report, hasJoined, withoutTargets);
-        return new Situation(role, role == Role.LEADER ? Duration.ZERO : TURN.multipliedBy(before), drill, troubles, all, report.assessment().withJudgedBlocks(), marks);
+        return new Situation(
+                role,
+                role == Role.LEADER ? Duration.ZERO : TURN.multipliedBy(before),
+                drill,
+                troubles,
+                all,
+                report.assessment().withJudgedBlocks(),
+                marks);
     }
 
     private static Role role(ClusterReport report, boolean hasJoined, Set<String> withoutTargets) {
@@ -98,6 +106,7 @@ record Situation(
 
     boolean isDown(String chain) {
         return troubles.stream()
-                .anyMatch(trouble -> trouble.severity() == Verdict.DOWN && trouble.chain().equals(chain));
+                .anyMatch(trouble ->
+                        trouble.severity() == Verdict.DOWN && trouble.chain().equals(chain));
     }
 }

@@ -30,7 +30,11 @@ record TelegramCall(NotifyTarget.Telegram target, Notice notice) implements Serv
         ObjectNode body =
                 Json.LENIENT.createObjectNode().put("chat_id", target.chatId()).put("text", text);
         // Telegram counts the length of an entity in UTF-16 units, as Java does.
-        body.putArray("entities").addObject().put("type", "pre").put("offset", 0).put("length", text.length());
+        body.putArray("entities")
+                .addObject()
+                .put("type", "pre")
+                .put("offset", 0)
+                .put("length", text.length());
         body.putObject("link_preview_options").put("is_disabled", true);
         return ServiceCall.post(URI.create(target.apiUrl() + "/bot" + target.token() + "/sendMessage"), body);
     }
@@ -58,8 +62,9 @@ record TelegramCall(NotifyTarget.Telegram target, Notice notice) implements Serv
             return "the group has become a supergroup; set chat_id = " + supergroup;
         }
         return switch (answer.status()) {
-            case 400 -> "Telegram does not know the chat, or the bot may not write in it; check chat_id, and start a chat"
-                    + " with the bot or add it to the group";
+            case 400 ->
+                "Telegram does not know the chat, or the bot may not write in it; check chat_id, and start a chat"
+                        + " with the bot or add it to the group";
             case 401 -> "the token is wrong or revoked; copy it again from @BotFather";
             case 403 -> "the bot is blocked, or is not in the chat; start a chat with the bot or add it to the group";
             case 404 -> "Telegram does not know the bot; check token and api_url";

@@ -1,14 +1,14 @@
 package io.raftkms.signer.daemon.notify;
 
-import java.util.EnumSet;
-import java.util.Set;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.admin.report.ProblemReport;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**

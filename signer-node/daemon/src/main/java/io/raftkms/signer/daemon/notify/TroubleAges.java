@@ -33,7 +33,8 @@ final class TroubleAges {
         ages.values().removeIf(age -> age.absent().compareTo(QUIET) >= 0);
         for (Trouble trouble : now.troubles()) {
             // A drill causes warnings about connections and shares. It must cost no vote, so DOWN still counts.
-            boolean ofDrill = now.drill() && trouble.severity() != Verdict.DOWN && trouble.concern() != Concern.MAINTENANCE;
+            boolean ofDrill =
+                    now.drill() && trouble.severity() != Verdict.DOWN && trouble.concern() != Concern.MAINTENANCE;
             if (!ages.containsKey(trouble.subject()) || ofDrill) {
                 ages.put(trouble.subject(), new Age(Duration.ZERO, Duration.ZERO, nowMs, marks(now, trouble)));
             }
@@ -47,7 +48,8 @@ final class TroubleAges {
 
     private static Map<String, Long> marks(Situation now, Trouble trouble) {
         Map<String, Long> marks = new HashMap<>();
-        Set<String> chains = trouble.concern() == Concern.NO_LEADER ? now.chains().keySet() : Set.of(trouble.chain());
+        Set<String> chains =
+                trouble.concern() == Concern.NO_LEADER ? now.chains().keySet() : Set.of(trouble.chain());
         for (String id : chains) {
             ChainStatus chain = now.chains().get(id);
             if (chain != null) {

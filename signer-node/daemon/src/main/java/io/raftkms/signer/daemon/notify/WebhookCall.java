@@ -57,15 +57,18 @@ record WebhookCall(NotifyTarget.Webhook target, Notice notice) implements Servic
                 .put("startsAt", notice.began().toString())
                 .put("endsAt", notice.ended().map(Instant::toString).orElse(NOT_ENDED))
                 .put("generatorURL", "")
-                .put("fingerprint", Sha256.hex(labels.toString().getBytes(UTF_8)).substring(0, FINGERPRINT_DIGITS));
+                .put(
+                        "fingerprint",
+                        Sha256.hex(labels.toString().getBytes(UTF_8)).substring(0, FINGERPRINT_DIGITS));
         alert.set("labels", labels);
         alert.set("annotations", annotations);
         return body;
     }
 
     private ObjectNode labels() {
-        String name = WORD_START.matcher(notice.concern()).replaceAll(start -> start.group(1)
-                .toUpperCase(Locale.ROOT));
+        String name = WORD_START
+                .matcher(notice.concern())
+                .replaceAll(start -> start.group(1).toUpperCase(Locale.ROOT));
         return Json.LENIENT
                 .createObjectNode()
                 .put("alertname", "Raftkms" + name)

@@ -138,7 +138,16 @@ class JailWatchTest {
 
         KeyObservation key = new KeyObservation(ADDRESS, null, null, 100, 0, 0, 0, 0, false, 0, 0, 100);
         ChainObservation down = new ChainObservation(
-                CHAIN, height, 3_600_000L, null, null, false, "refused", List.of(key), null, observation().nodes());
+                CHAIN,
+                height,
+                3_600_000L,
+                null,
+                null,
+                false,
+                "refused",
+                List.of(key),
+                null,
+                observation().nodes());
 
         assertThat(watch.complete(down).slashing()).containsExactly(last);
     }
@@ -263,7 +272,20 @@ class JailWatchTest {
 
         assertThat(after(Duration.ZERO))
                 .isEqualTo(Optional.ofNullable(standing)
-                        .map(word -> new JailDistance(ADDRESS, word, height, 10_000, 500, 0, null, null, until, false, false, false, jailedInStaking == null)));
+                        .map(word -> new JailDistance(
+                                ADDRESS,
+                                word,
+                                height,
+                                10_000,
+                                500,
+                                0,
+                                null,
+                                null,
+                                until,
+                                false,
+                                false,
+                                false,
+                                jailedInStaking == null)));
     }
 
     private void hasParameters(String minSignedPerWindow) {

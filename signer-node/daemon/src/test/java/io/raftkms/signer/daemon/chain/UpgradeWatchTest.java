@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.Fields;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import io.raftkms.signer.admin.api.ChainUpgrade;
 
 class UpgradeWatchTest {
     private static final String CHAIN = "chain-1";

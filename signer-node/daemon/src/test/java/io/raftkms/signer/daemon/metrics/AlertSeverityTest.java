@@ -35,7 +35,9 @@ class AlertSeverityTest {
 
     @Test
     void everyAlertNamesAConcernAndHasItsSeverity() {
-        assertThat(alerts).hasSameSizeAs(rules.lines().filter(line -> line.contains("- alert:")).toList());
+        assertThat(alerts)
+                .hasSameSizeAs(
+                        rules.lines().filter(line -> line.contains("- alert:")).toList());
         assertThat(alerts).filteredOn(alert -> !alert.concern().equals(NONE)).allSatisfy(alert -> {
             assertThat(alert.concern())
                     .as("the line \"# concern:\" above " + alert.name())

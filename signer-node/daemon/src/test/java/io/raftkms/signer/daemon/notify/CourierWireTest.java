@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The exact requests, and answers that are written byte by byte. */
 class CourierWireTest {
     private static final String SECRET = "zqzq";
-    private static final Notice WARNING =
-            new Notice("b-2", DEGRADED, "member_down", "c1", "kms-1", List.of(), "DEGRADED", "", BEGAN, Optional.empty());
+    private static final Notice WARNING = new Notice(
+            "b-2", DEGRADED, "member_down", "c1", "kms-1", List.of(), "DEGRADED", "", BEGAN, Optional.empty());
 
     private final Courier courier = new Courier(Duration.ofMinutes(1), InstantSource.fixed(BEGAN));
     private ServerSocket server;
@@ -121,7 +121,12 @@ class CourierWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"OK, true", "OK (rate limited), true", "OK (not found), false", "{\"ok\":true}, true", "{\"ok\":false}, false"
+    @CsvSource({
+        "OK, true",
+        "OK (rate limited), true",
+        "OK (not found), false",
+        "{\"ok\":true}, true",
+        "{\"ok\":false}, false"
     })
     void heartbeatFailsIfTheServiceHasNoSuchCheck(String answer, boolean sent) throws InterruptedException {
         answerOnce(http(200, answer));
@@ -164,7 +169,10 @@ class CourierWireTest {
             client.getOutputStream().write(http(400, SECRET).getBytes(UTF_8));
             client.shutdownOutput();
 
-            assertThat(delivery.get()).isInstanceOf(Delivery.Later.class).asString().doesNotContain(SECRET);
+            assertThat(delivery.get())
+                    .isInstanceOf(Delivery.Later.class)
+                    .asString()
+                    .doesNotContain(SECRET);
         }
     }
 

@@ -1,9 +1,5 @@
 package io.raftkms.signer.daemon.notify;
 
-import io.raftkms.signer.admin.report.ClusterReport;
-import java.nio.charset.StandardCharsets;
-import java.util.Set;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.Verdict;
@@ -11,15 +7,19 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainUpgrade;
 import io.raftkms.signer.admin.api.NotifyState;
 import io.raftkms.signer.admin.api.ReportedIncident;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.admin.report.SampleCluster;
 import io.raftkms.signer.config.NotifyTarget;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Two members follow the status in simulated time, and exchange their incidents. */
@@ -27,7 +27,8 @@ class IncidentRulesTest {
     private static final Duration TICK = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Concern.NOT_SIGNING.patience();
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final NotifyTarget TARGET = new NotifyTarget.Slack("slack", Verdict.DEGRADED, URI.create("http://127.0.0.1:1/unused"));
+    private static final NotifyTarget TARGET =
+            new NotifyTarget.Slack("slack", Verdict.DEGRADED, URI.create("http://127.0.0.1:1/unused"));
 
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
     private final InstantSource clock = () -> now;
@@ -160,7 +161,9 @@ class IncidentRulesTest {
         assertThat(sent).hasSize(2);
         run(LONG, both);
 
-        assertThat(sent).hasSize(3).allMatch(one -> one.id().equals(sent.getFirst().id()));
+        assertThat(sent)
+                .hasSize(3)
+                .allMatch(one -> one.id().equals(sent.getFirst().id()));
     }
 
     @Test
@@ -250,7 +253,16 @@ class IncidentRulesTest {
         ReportedIncident open = sent.getFirst();
         for (int i = 0; i < 3 * IncidentBook.MAX_INCIDENTS; i++) {
             sender.book.merge(new ReportedIncident(
-                    "old-" + i, 1, Verdict.DOWN, "jailed", 0, Map.of(), open.told(), Map.of(), open.message(), Map.of()));
+                    "old-" + i,
+                    1,
+                    Verdict.DOWN,
+                    "jailed",
+                    0,
+                    Map.of(),
+                    open.told(),
+                    Map.of(),
+                    open.message(),
+                    Map.of()));
         }
 
         assertThat(sender.book.all()).hasSize(IncidentBook.MAX_INCIDENTS).anyMatch(one -> !one.hasEnded());
@@ -280,12 +292,19 @@ class IncidentRulesTest {
 
     private void run(Duration time, Situation seen) {
         Situation following = new Situation(
-                Situation.Role.FOLLOWER, seen.turn(), seen.drill(), seen.troubles(), seen.chains(), seen.judged(), seen.marks());
+                Situation.Role.FOLLOWER,
+                seen.turn(),
+                seen.drill(),
+                seen.troubles(),
+                seen.chains(),
+                seen.judged(),
+                seen.marks());
         for (long tick = 0; tick < time.dividedBy(TICK); tick++) {
             now = now.plus(TICK);
             sender.rules.observe(seen, TICK, List.of(TARGET));
             follower.rules.observe(following, TICK, List.of(TARGET));
-            for (ReportedIncident incident : targetWorks ? sender.book.pending(TARGET, seen) : List.<ReportedIncident>of()) {
+            for (ReportedIncident incident :
+                    targetWorks ? sender.book.pending(TARGET, seen) : List.<ReportedIncident>of()) {
                 sent.add(incident);
                 sender.book.accepted(incident, TARGET);
             }

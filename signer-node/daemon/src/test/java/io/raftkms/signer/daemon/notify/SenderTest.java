@@ -105,6 +105,15 @@ class SenderTest {
 
     private static Notice notice(ReportedIncident incident) {
         return new Notice(
-                incident.id(), Verdict.DOWN, "jailed", "c", "a", List.of(), "DOWN: x", "y", Instant.EPOCH, Optional.empty());
+                incident.id(),
+                Verdict.DOWN,
+                "jailed",
+                "c",
+                "a",
+                List.of(),
+                "DOWN: x",
+                "y",
+                Instant.EPOCH,
+                Optional.empty());
     }
 }

@@ -391,7 +391,8 @@ public final class StandInServices implements AutoCloseable {
         text(event, "/payload/source", Integer.MAX_VALUE);
         require(event.at("/payload/severity").asText().matches("critical|error|warning|info"), "wrong severity");
         time(event, "/payload/timestamp");
-        String text = summary + "\n" + event.at("/payload/custom_details/description").asText();
+        String text =
+                summary + "\n" + event.at("/payload/custom_details/description").asText();
         return new Received(clock.instant(), action.equals("resolve"), text(event, "/dedup_key", 255), text.strip());
     }
 
@@ -412,7 +413,10 @@ public final class StandInServices implements AutoCloseable {
         }
         JsonNode alert = group.at("/alerts/0");
         String status = group.path("status").asText();
-        require(status.matches("firing|resolved") && alert.path("status").asText().equals(status), "wrong status");
+        require(
+                status.matches("firing|resolved")
+                        && alert.path("status").asText().equals(status),
+                "wrong status");
         boolean resolved = status.equals("resolved");
         require(time(alert, "/endsAt").isBefore(time(alert, "/startsAt")) != resolved, "endsAt contradicts the status");
         text(alert, "/labels/alertname", Integer.MAX_VALUE);

@@ -25,8 +25,14 @@ public record RpcQuestion(RpcMethod method, long height, int page, String addres
         boolean valid = method != null
                 && (method.hasAddress() ? ADDRESS.matcher(address).matches() : address.isEmpty())
                 && switch (method) {
-                    case STATUS, CONSENSUS_STATE, SLASHING_PARAMS, SIGNING_INFO, OPERATOR, STAKING_RECORD, CONSUMER_PORT, UPGRADE_PLAN ->
-                        height == 0 && page == 0;
+                    case STATUS,
+                            CONSENSUS_STATE,
+                            SLASHING_PARAMS,
+                            SIGNING_INFO,
+                            OPERATOR,
+                            STAKING_RECORD,
+                            CONSUMER_PORT,
+                            UPGRADE_PLAN -> height == 0 && page == 0;
                     case COMMIT -> height >= 0 && page == 0;
                     case VALIDATORS -> height >= 0 && page >= 1 && page <= MOST_PAGES;
                 };

@@ -74,8 +74,7 @@ public record SlashingRecord(
     }
 
     /** The field numbers are those of {@code cosmos/slashing/v1beta1/slashing.proto}. */
-    private static SlashingRecord of(ByteString params, StateValue info)
-            throws UndecodableMessageException {
+    private static SlashingRecord of(ByteString params, StateValue info) throws UndecodableMessageException {
         long window = count(params, 1);
         long least = Long.parseLong(Fields.bytes(params, 2).toStringUtf8());
         long mustSign = BigDecimal.valueOf(least, DECIMALS)

@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.relay;
 
-import io.raftkms.signer.admin.report.Concern;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -17,6 +16,7 @@ import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
+import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
