@@ -23,7 +23,7 @@ class HistoryTest {
 
     /** Commands that change nothing in a cluster. A group stands for all of its commands. */
     private static final Pattern CHANGES_NOTHING = Pattern.compile(
-            "(softsign|yubihsm|ledger|audit|log|config|bench|drill|demo|conformance|doctor|top|version|init|start)\\b.*"
+            "(softsign|yubihsm|ledger|audit|notify|log|config|bench|drill|demo|conformance|doctor|top|version|init|start)\\b.*"
                     + "|.* (show|list|status|inspect|verify|run)");
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.calls;
 
+import io.raftkms.signer.admin.api.NotifyState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -84,6 +85,9 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.SURVEYED_FACTS, Nothing.NOTHING)).isEqualTo("surveyed-facts");
         assertThat(sent(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo("members");
         assertThat(sent(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo("file-chains");
+        assertThat(sent(PeerCalls.NOTIFY_TEST, Nothing.NOTHING)).isEqualTo("notify-test");
+        assertThat(sent(PeerCalls.INCIDENTS, NotifyState.NONE))
+                .isEqualToIgnoringWhitespace("incidents {\"targets\":{},\"incidents\":[]}");
         assertThat(sent(PeerCalls.READ_INDEX, Nothing.NOTHING)).isEqualTo("read-index");
         assertThat(sent(PeerCalls.REVOKED_RELAYS, Set.of("x", "y")))
                 .isIn("revoked-relays\nx\ny", "revoked-relays\ny\nx");

@@ -56,7 +56,7 @@ class AlertsTest {
     private ScrapedCluster cluster;
 
     /**
-     * @param alert the critical alert; null if none may fire
+     * @param alert the alert that must fire; null if no critical one may
      * @param advice a part of what the status then advises
      */
     private record Row(String name, ChainState state, String alert, String advice, Consumer<ScrapedCluster> story) {
@@ -415,8 +415,9 @@ class AlertsTest {
     }
 
     private static String firing(String alert) {
-        return "count(ALERTS{alertname=\"" + alert + "\", chain=\"" + CHAIN
-                + "\", severity=\"critical\", alertstate=\"firing\"})";
+        String severity = alert.equals("RaftkmsRpcFailing") ? "warning" : "critical";
+        return "count(ALERTS{alertname=\"" + alert + "\", chain=\"" + CHAIN + "\", severity=\"" + severity
+                + "\", alertstate=\"firing\"})";
     }
 
     private static String summary(String alert) throws IOException {

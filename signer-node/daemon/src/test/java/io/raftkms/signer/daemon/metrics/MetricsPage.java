@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.metrics;
 
+import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.Standing;
@@ -94,6 +95,8 @@ final class MetricsPage {
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));
         row(page, "`cause`", words(MissCause.values(), MissCause::word));
         row(page, "`standing`", words(Standing.values(), Standing::word));
+        row(page, "`concern`", words(Concern.values(), Concern::word));
+        row(page, "`severity`", "`down`, `degraded`");
         row(page, "`phase`", words(SigningPhase.values(), SigningPhase::text));
         row(page, "`state` of a link", words(LinkState.values(), LinkState::text));
         row(page, "`state` of a [chain](formats.md#states-of-a-chain)", words(ChainState.values(), ChainState::word));

@@ -108,6 +108,7 @@ class OddInputTest {
             "key delete " + "AB".repeat(20) + " --backup-exists -c HOME/raftkms.toml",
             "key encrypt -c HOME/raftkms.toml",
             "log inspect HOME/data",
+            "notify test -c HOME/raftkms.toml",
             "relay -c NEW",
             "relay update -c NEW",
             "relay init node --member 127.0.0.1:1 --ca-fingerprint " + "ab".repeat(32) + " --out NEW",
