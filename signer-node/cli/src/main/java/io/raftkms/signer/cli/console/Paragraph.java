@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Paragraph {
     /** The program's name begins a command only before one of these words. Otherwise it is part of a sentence. */
     private static final String FIRST_WORDS = "audit|bench|chain|cluster|config|conformance|demo|doctor|drill|init|join"
-            + "|key|ledger|log|pause|relay|reload|resume|softsign|start|state|status|top|version|yubihsm";
+            + "|key|ledger|log|notify|pause|relay|reload|resume|softsign|start|state|status|top|version|yubihsm";
     /** A command ends with its backquote, with its unit, or with the first word that ends a clause. */
     private static final Pattern COMMAND = Pattern.compile("`[^`]+`|(?<![\\w/-])(?:sudo )?(?:"
             + "(?:systemctl [a-z]+|journalctl -u) raftkms[\\w-]*"

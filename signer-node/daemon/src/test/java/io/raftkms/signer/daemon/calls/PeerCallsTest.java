@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.calls;
 
-import io.raftkms.signer.admin.api.NotifyState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -20,6 +19,7 @@ import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.JournalPage;
+import io.raftkms.signer.admin.api.NotifyState;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.Stretch;

@@ -1,10 +1,10 @@
 package io.raftkms.signer.daemon.metrics;
 
-import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.Standing;
 import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.Concern;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.link.RequestOutcome;
