@@ -100,7 +100,8 @@ func (p *pager) maintain() {
 	// Exit code 25 only says that a vote was late.
 	drill := exec.Command(os.Getenv("RAFTKMS"), "drill", "failover", "--rounds", "2", "--yes", "--report", "drill.json", "-c", "m/a/raftkms.toml")
 	printed, _ := drill.CombinedOutput()
-	p.judge(slices.Contains([]int{0, 25}, drill.ProcessState.ExitCode()), "a drill has run: %.200s", printed)
+	write("drill.log", string(printed))
+	p.judge(slices.Contains([]int{0, 25}, drill.ProcessState.ExitCode()), "a drill has run")
 	p.silent(quiet, "a relay update, a rolling restart and a drill")
 }
 

@@ -39,13 +39,13 @@ record JailTroubles(String chainId, JailDistance jail) {
         if (jail.certain()) {
             return ProblemKind.JAIL_AHEAD.because(
                     validator + " will be jailed",
-                    validator + " has " + jail.sentence(),
+                    validator + " signs; " + jail.sentence(),
                     "the jailing cannot be prevented by signing. Keep the node running, and send the unjail"
                             + " transaction once the jail has ended");
         }
         return ProblemKind.LOW_ALLOWANCE.because(
                 validator + " has missed many blocks",
-                validator + " has " + jail.sentence(),
+                validator + " signs; " + jail.sentence(),
                 "avoid restarts of its node until old misses have left the chain's window. To see the cause of each"
                         + " miss, run: ",
                 Remedy.run("chain missed").with(chainId).asOptional());

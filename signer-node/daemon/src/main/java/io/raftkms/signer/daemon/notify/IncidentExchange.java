@@ -53,8 +53,8 @@ final class IncidentExchange implements PeerService<NotifyState, NotifyState> {
         this.nanoTime = nanoTime;
     }
 
-    /** Does not wait for the answers. Called again and again by one thread. */
-    void tellOthers() {
+    /** Does not wait for the answers. Makes no call if the others were told of everything a moment ago. */
+    synchronized void tellOthers() {
         long version = book.version();
         if (version == toldVersion && nanoTime.getAsLong() - toldNanos < REPEAT.toNanos()) {
             return;

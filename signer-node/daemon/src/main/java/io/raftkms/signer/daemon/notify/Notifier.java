@@ -154,6 +154,8 @@ public final class Notifier implements AutoCloseable {
         try {
             if (look.isPresent()) {
                 sender.step(look.get().situation());
+                // At once, or the next leader would repeat a message that was just accepted.
+                exchange.tellOthers();
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
