@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** Why no node asks for the votes of a chain, as far as the links show it. */
+@NullMarked
 record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
     static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The one list of what is wrong in a report. A chain is listed if it has a {@link ChainJudge#concern}. So is every
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * <tr><td>conversion<td>the chain signs, and every member can use the form in the definition<td>{@link StatusWarnings}
  * </table>
  */
+@NullMarked
 final class Problems {
     /**
      * @param warning whether it is one of the {@link StatusWarnings}, which released scripts read
@@ -132,8 +134,8 @@ final class Problems {
             // The line of a chain names the first of its relays.
             return causes.stream()
                     .filter(cause -> cause.code() == ProblemKind.RELAY_SILENT)
-                    .flatMap(cause -> judge(cause.subject().chain()).evidence().links().stream()
-                            .limit(1))
+                    .flatMap(cause -> Stream.ofNullable(cause.subject().chain()))
+                    .flatMap(chain -> judge(chain).evidence().links().stream().limit(1))
                     .anyMatch(link -> link.holder().name().equals(subject.relay()));
         }
         if (warning.code() == ProblemKind.CONNECTION && subject.member() != null) {
