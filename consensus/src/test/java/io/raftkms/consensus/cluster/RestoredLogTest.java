@@ -39,13 +39,17 @@ class RestoredLogTest {
             MemberId removed = founders.get(1);
             cluster.stopAll();
             backUp(directory, restored);
-            founders.stream().filter(id -> election || !id.equals(removed)).forEach(cluster::start);
-            cluster.commit(new Command.Noop());
+            cluster.start(founders.get(2));
             if (election) {
+                // The removed member must not see a later start of the restored one, or it would refuse the backup.
+                cluster.start(removed);
+                cluster.commit(new Command.Noop());
                 long elected = cluster.leader().group().index();
                 patiently().until(() -> cluster.member(removed).loggedGroup().index() >= elected);
                 cluster.stop(removed);
             }
+            cluster.start(restored);
+            cluster.commit(new Command.Noop());
             MemberId added = startJoiner(cluster, "d");
             add(cluster, added);
             remove(cluster, removed);
