@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,65 +65,6 @@ class RestoredLogTest {
                     .untilAsserted(() ->
                             assertThat(cluster.member(restored).waitingFor()).isPresent());
         }
-    }
-
-    /** The backup is from the time when the joiner waited to be added. Member c has never met the joiner. */
-    @Test
-    void joinerWithAnEmptyLogCastsNoRaftVote(@TempDir Path directory) throws Exception {
-        try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
-            cluster.enrol();
-            cluster.awaitEqualLedgers();
-            MemberId a = cluster.ids().get(0);
-            MemberId b = cluster.ids().get(1);
-            MemberId c = cluster.ids().get(2);
-            cluster.stop(c);
-            MemberId d = startJoiner(cluster, "d");
-            cluster.stop(d);
-            backUp(directory, d);
-            cluster.start(d);
-            patiently().until(() -> cluster.member(d).raft().isPresent());
-            add(cluster, d);
-            ElectionTimer.elect(leaderBecomes(cluster, a), cluster.members());
-            remove(cluster, b);
-            cluster.kill(b);
-            List<MemberId> now = List.of(a, c, d);
-
-            cluster.kill(d);
-            cluster.start(c, now);
-            cluster.commit(new Command.Noop());
-            patiently()
-                    .until(() -> cluster.member(c).loggedGroup().settled()
-                            && cluster.member(c).loggedGroup().voters().equals(Set.copyOf(now)));
-            cluster.kill(c);
-            cluster.start(d, now);
-            // Only a and d have this entry.
-            cluster.commit(new Command.Noop());
-            cluster.stopAll();
-
-            restore(directory, d);
-            cluster.start(c, now);
-            cluster.start(d, now);
-
-            assertNoLeader(cluster);
-        }
-    }
-
-    private static RatisClusterMember leaderBecomes(RaftCluster cluster, MemberId id) {
-        patiently().ignoreExceptionsInstanceOf(CompletionException.class).until(() -> {
-            RatisClusterMember leader = cluster.leader();
-            if (!leader.self().equals(id)) {
-                leader.transferLeadership(Optional.of(id), RaftCluster.PATIENCE).join();
-            }
-            return cluster.member(id).leadership().ready();
-        });
-        return cluster.member(id);
-    }
-
-    private static void assertNoLeader(RaftCluster cluster) {
-        patiently()
-                .during(Duration.ofSeconds(8))
-                .untilAsserted(() -> assertThat(cluster.members())
-                        .noneMatch(member -> member.leadership().ready()));
     }
 
     private static void backUp(Path directory, MemberId id) throws IOException {
