@@ -213,7 +213,14 @@ try {
   await checkBlocks(page, sample, check, screenshots);
   await checkWeek(page, sample, check, screenshots);
   await check('no errors in the console, and no requests elsewhere', async () => {
-    const unexpected = complaints.filter(({ name, text }) => name !== killed || !text.includes('net::ERR_'));
+    // The demo stops its members after its last height, which can come before the last checks.
+    const stopped = await fetch(`${page.url().split('#')[0]}healthz`).then(
+      () => false,
+      () => true,
+    );
+    const unexpected = complaints.filter(
+      ({ name, text }) => !(text.includes('net::ERR_') && (name === killed || stopped)),
+    );
     unexpected.forEach(({ name, text }) => console.log(`    ${name}: ${text}`));
     return unexpected.length === 0;
   });
