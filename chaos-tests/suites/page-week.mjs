@@ -72,7 +72,8 @@ export async function checkWeek(page, sample, check, screenshots) {
   const cells = async index => (await rows.nth(index).locator('td').allTextContents()).join('|');
 
   await check('one fault of many chains is one incident, and its text stays text', async () => {
-    await rows.first().waitFor();
+    // Until the page asks again, it shows the real member's incidents.
+    await rows.first().filter({ hasText: '39 chains' }).waitFor();
     return (
       (await cells(0)) === '12 s|39 chains|195|39|cluster|a disk was slow (member b)' &&
       (await cells(1)).includes('<b>node</b>')

@@ -48,8 +48,8 @@ async function victim() {
 
 const [member, spareMember] = await until('signing cluster', START_MS, followers);
 const browser = await launchBrowser();
-/** Of every page that was opened. */
-const complaints = /** @type {{name: string, text: string}[]} */ ([]);
+/** Of every page that was opened. Null stands for a request that failed because its member had stopped. */
+const complaints = /** @type {Promise<string | null>[]} */ ([]);
 
 /**
  * Opens a member's page, and collects its errors and its requests to other addresses.
@@ -59,7 +59,11 @@ const complaints = /** @type {{name: string, text: string}[]} */ ([]);
 async function open(name) {
   const origin = address(name);
   const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
-  const complain = (/** @type {string} */ text) => complaints.push({ name, text });
+  // The demo kills one member, and stops the others after its last height, which can come before the last checks.
+  const runs = () => fetch(`${origin}healthz`).then(Boolean, () => false);
+  const judge = async (/** @type {string} */ text) =>
+    !text.includes('net::ERR_') || (await runs()) ? `${name}: ${text}` : null;
+  const complain = (/** @type {string} */ text) => complaints.push(judge(text));
   page.on('console', message => {
     if (message.type() === 'error' || DEFECT.test(message.text())) {
       complain(message.text());
@@ -213,15 +217,8 @@ try {
   await checkBlocks(page, sample, check, screenshots);
   await checkWeek(page, sample, check, screenshots);
   await check('no errors in the console, and no requests elsewhere', async () => {
-    // The demo stops its members after its last height, which can come before the last checks.
-    const stopped = await fetch(`${page.url().split('#')[0]}healthz`).then(
-      () => false,
-      () => true,
-    );
-    const unexpected = complaints.filter(
-      ({ name, text }) => !(text.includes('net::ERR_') && (name === killed || stopped)),
-    );
-    unexpected.forEach(({ name, text }) => console.log(`    ${name}: ${text}`));
+    const unexpected = (await Promise.all(complaints)).filter(text => text !== null);
+    unexpected.forEach(text => console.log(`    ${text}`));
     return unexpected.length === 0;
   });
 } finally {
