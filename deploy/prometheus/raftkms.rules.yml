@@ -129,7 +129,6 @@ groups:
 
       # Leaving the set for an unknown reason may be a jailing, so it is critical for an hour.
       # During an outage, nobody may have seen the validator leave.
-      # A key that has never signed here may be the wrong one.
       # An inactive validator lacks stake, unless the leader doubts that: a consumer chain does not show a jailing on its provider.
       # concern: left_set
       - alert: RaftkmsLeftValidatorSet
@@ -138,10 +137,7 @@ groups:
           and on (job, chain) (
             changes(raftkms_last_signed_height[1h]) > 0 and min_over_time(raftkms_last_signed_height[1h]) > 0
             or increase(raftkms_commits_total{result=~"in_time|late|missing"}[1h]) > 0
-            or (
-              max_over_time(ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}[1h])
-              or max by (job, chain) (raftkms_last_signed_height) == 0
-            )
+            or max_over_time(ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}[1h])
             unless on (job, chain) raftkms_chain_state{state="not_in_validator_set"} offset 1h
           )
           unless on (job, chain) ALERTS{alertname=~"RaftkmsJailed|RaftkmsTombstoned"}
@@ -199,14 +195,18 @@ groups:
           summary: "{{ $labels.chain }} has shown no block for hours. If a block explorer shows new blocks, the validator is missing them. Run `sudo raftkms status` to see what to check."
 
       # The position can advance while votes are lost: a key may fail after the reservation, or one of two keys may be idle.
+      # The leader's verdict also covers a key that is not enrolled.
       # The last two states have their own alerts. One member that is cut off does not count, and neither does a change of the cause.
       # concern: not_signing
       - alert: RaftkmsChainDown
         expr: >-
-          raftkms:chain_in_use and on (job, chain) raftkms_chain_state
+          (
+            raftkms:chain_in_use and on (job, chain) raftkms_chain_state
+            unless on (job, chain) raftkms:chain_stopped
+            unless on (job, chain) raftkms:chain_waiting
+            or max by (job, chain) (raftkms_problem{concern="not_signing", chain!=""} and on (job, instance) raftkms_leader == 1)
+          )
           unless on (job, chain) raftkms_chain_state{state=~"signing|missing_from_commits|network_mismatch"}
-          unless on (job, chain) raftkms:chain_stopped
-          unless on (job, chain) raftkms:chain_waiting
           unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
         for: 5m
         labels:

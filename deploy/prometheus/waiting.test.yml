@@ -141,7 +141,7 @@ tests:
           - { labels: '{alertname="RaftkmsWaitingForGenesis",severity="warning"}', value: 1 }
           - { labels: '{alertname="RaftkmsWaitingTooLong",severity="critical"}', value: 1 }
 
-  - name: a key outside the set that has never signed may be the wrong one
+  - name: a key outside the set that has never signed only warns, as in the status
     interval: 1m
     input_series:
       - series: 'up{job="raftkms",instance="a:26680"}'
@@ -160,7 +160,6 @@ tests:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:
-          - { labels: '{alertname="RaftkmsLeftValidatorSet",severity="critical"}', value: 1 }
           - { labels: '{alertname="RaftkmsOutsideValidatorSet",severity="warning"}', value: 1 }
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 70m

@@ -23,6 +23,14 @@ public sealed interface NotifyTarget {
     /** Whether the target gets the messages about an incident of this severity. */
     boolean wants(Verdict severity);
 
+    /** Whether the service keeps an alert open until it is told that the alert is over. */
+    default boolean keepsAlertsOpen() {
+        return switch (this) {
+            case PagerDuty _, Webhook _ -> true;
+            case Telegram _, Discord _, Slack _, Heartbeat _ -> false;
+        };
+    }
+
     /**
      * A chat that a Telegram bot writes to.
      *

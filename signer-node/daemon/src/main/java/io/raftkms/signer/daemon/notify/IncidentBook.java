@@ -86,9 +86,7 @@ final class IncidentBook {
             return accepted == null || accepted < incident.message().timeMs();
         }
         // That an announced upgrade has come is news only to a service that keeps alerts open.
-        boolean wantsEnd = !incident.concern().equals(UpgradeNotices.CONCERN)
-                || target instanceof NotifyTarget.PagerDuty
-                || target instanceof NotifyTarget.Webhook;
+        boolean wantsEnd = !incident.concern().equals(UpgradeNotices.CONCERN) || target.keepsAlertsOpen();
         return wantsEnd && accepted != null && accepted < incident.message().timeMs();
     }
 

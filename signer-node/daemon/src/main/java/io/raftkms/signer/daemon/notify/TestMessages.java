@@ -26,9 +26,7 @@ record TestMessages(Courier courier, String cluster, String member, Clock clock)
             Instant began = clock.instant();
             String incident = UUID.randomUUID().toString();
             Optional<String> failure = attempt(target, notice(incident, began, Optional.empty()));
-            // These two keep an alert open until they are told that it is over.
-            if (failure.isEmpty()
-                    && (target instanceof NotifyTarget.PagerDuty || target instanceof NotifyTarget.Webhook)) {
+            if (failure.isEmpty() && target.keepsAlertsOpen()) {
                 failure = attempt(target, notice(incident, began, Optional.of(clock.instant())));
             }
             return new Result(member, target.name(), failure.orElse(null));

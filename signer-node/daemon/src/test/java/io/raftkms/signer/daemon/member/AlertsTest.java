@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.consensus.message.Verdict;
 import static io.raftkms.signer.daemon.member.ScrapedCluster.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -209,6 +210,7 @@ class AlertsTest {
                         "RaftkmsPausedForSecondSigner",
                         "resume",
                         one -> pause(one, true)),
+                without("a chain in a file awaits its takeover", ChainState.NOT_ENROLLED, "RaftkmsChainDown", "take-over", _ -> {}),
                 without(
                         "the chain is forgotten after a recovery",
                         ChainState.NOT_ENROLLED,
@@ -276,13 +278,7 @@ class AlertsTest {
                 without("the chain is prepared", ChainState.PREPARED, null, "take-over", one -> {
                     one.defined = true;
                     one.node.fail();
-                }),
-                without(
-                        "a chain in a file awaits its takeover",
-                        ChainState.NOT_ENROLLED,
-                        null,
-                        "take-over",
-                        one -> {}));
+                }));
     }
 
     private static void fail(ScrapedCluster one, Vote fate, ReasonCode reason) {
@@ -320,6 +316,9 @@ class AlertsTest {
             assertThat(line.signs() ? String.join("\n", cluster.warnings()) : line.next())
                     .contains(row.advice());
         }
+        assertThat(cluster.verdict() == Verdict.DOWN)
+                .as("the status and the alerts agree on the severity")
+                .isEqualTo(row.alert() != null && isCritical(row.alert()));
         if (row.alert() == null) {
             assertRules("absent(max_over_time(" + CRITICAL + "[1h]))");
         } else {
@@ -414,8 +413,12 @@ class AlertsTest {
         assertThat(cluster.line().chainState()).isEqualTo(ChainState.SIGNING);
     }
 
+    private static boolean isCritical(String alert) {
+        return !alert.equals("RaftkmsRpcFailing");
+    }
+
     private static String firing(String alert) {
-        String severity = alert.equals("RaftkmsRpcFailing") ? "warning" : "critical";
+        String severity = isCritical(alert) ? "critical" : "warning";
         return "count(ALERTS{alertname=\"" + alert + "\", chain=\"" + CHAIN + "\", severity=\"" + severity
                 + "\", alertstate=\"firing\"})";
     }

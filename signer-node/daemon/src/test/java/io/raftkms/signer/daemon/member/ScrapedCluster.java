@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.consensus.message.Verdict;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
@@ -158,6 +159,11 @@ final class ScrapedCluster implements AutoCloseable {
     /** The chain's line at the last scrape. */
     ChainStatus line() {
         return scraped.chain(CHAIN).orElseThrow();
+    }
+
+    /** The verdict at the last scrape. */
+    Verdict verdict() {
+        return Verdict.valueOf(scraped.overview().verdict());
     }
 
     /** The time of the last scrape, counted from the first one. */
