@@ -29,7 +29,7 @@ public final class ImportedKey {
         boolean taken = switch (text.form()) {
             case SEED, SEED_AND_PUBLIC_KEY -> true;
             case HEX -> hexIsPrivate;
-            default -> false;
+            case EXPANDED, ETHEREUM, JSON, OTHER -> false;
         };
         if (taken) {
             return text.seed().orElseThrow();

@@ -180,7 +180,7 @@ final class JsonFields {
             case BOOLEAN -> "true or false";
             case NUMBER -> secret ? "a number" : "the number " + value.asText();
             case STRING -> secret ? "a string" : "the text " + PrintableText.quote(value.textValue());
-            default -> "nothing";
+            case BINARY, MISSING, POJO -> "nothing";
         };
     }
 }

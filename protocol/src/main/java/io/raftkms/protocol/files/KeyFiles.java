@@ -146,7 +146,7 @@ public final class KeyFiles {
                         text.found(),
                         "a file that states the key type. The command softsign import --algorithm TYPE converts the"
                                 + " file");
-            default -> new FileFormatException(kind, problem(text), "", text.found(), EXPECTED);
+            case SEED, EXPANDED, OTHER -> new FileFormatException(kind, problem(text), "", text.found(), EXPECTED);
         };
     }
 
@@ -169,8 +169,9 @@ public final class KeyFiles {
     }
 
     private static FileProblem problem(KeyText text) {
-        return text.form() == Form.SEED_AND_PUBLIC_KEY || text.form() == Form.EXPANDED
-                ? FileProblem.UNSUPPORTED_KEY
-                : FileProblem.MALFORMED;
+        return switch (text.form()) {
+            case SEED_AND_PUBLIC_KEY, EXPANDED -> FileProblem.UNSUPPORTED_KEY;
+            case SEED, HEX, ETHEREUM, JSON, OTHER -> FileProblem.MALFORMED;
+        };
     }
 }

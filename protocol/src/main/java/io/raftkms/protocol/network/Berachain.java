@@ -73,12 +73,13 @@ record Berachain() implements Network {
 
     @Override
     public boolean fits(PrivvalRequest.Sign request, ConsensusPublicKey key) {
-        if (request instanceof SignVote sign) {
-            return !sign.vote().dated()
-                    && sign.vote().secondExtension().isEmpty()
-                    && Network.ofKey(key).isEmpty();
-        }
-        return Network.super.fits(request, key);
+        return switch (request) {
+            case SignVote sign ->
+                !sign.vote().dated()
+                        && sign.vote().secondExtension().isEmpty()
+                        && Network.ofKey(key).isEmpty();
+            case PrivvalRequest.SignProposal _ -> Network.super.fits(request, key);
+        };
     }
 
     @Override

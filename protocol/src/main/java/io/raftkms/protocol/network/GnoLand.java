@@ -142,7 +142,10 @@ record GnoLand() implements Network {
         public PrivvalReply decode(PrivvalRequest asked, ByteString validatorAddress, byte[] body)
                 throws UndecodableMessageException {
             PrivvalReply reply = ReplyCodec.decode(body);
-            boolean signed = reply instanceof PrivvalReply.SignedVote || reply instanceof PrivvalReply.SignedProposal;
+            boolean signed = switch (reply) {
+                case PrivvalReply.SignedVote _, PrivvalReply.SignedProposal _ -> true;
+                case PrivvalReply.Pong _, PrivvalReply.PubKey _, PrivvalReply.RawBytes _, PrivvalReply.Error _ -> false;
+            };
             if (signed && !ReplyCodec.repeats(body, asked, new Voter(validatorAddress, 0))) {
                 throw UndecodableMessageException.malformed("the reply does not echo the request");
             }

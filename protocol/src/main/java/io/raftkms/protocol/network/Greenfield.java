@@ -58,8 +58,10 @@ record Greenfield() implements Network {
 
     @Override
     public boolean isShownBy(PrivvalRequest message) {
-        return (message instanceof Ping || message instanceof RawBytes)
-                && !read(message, "").equals(message);
+        return switch (message) {
+            case Ping _, RawBytes _ -> !read(message, "").equals(message);
+            case PrivvalRequest.OfChain _ -> false;
+        };
     }
 
     @Override
@@ -69,15 +71,15 @@ record Greenfield() implements Network {
 
     @Override
     public PrivvalRequest read(PrivvalRequest message, String chainId) {
-        if (message instanceof RawBytes raw && raw.body().isEmpty()) {
-            return new Ping();
-        }
         try {
-            if (message instanceof Ping ping && !Fields.bytes(ping.body(), 2).isEmpty()) {
-                return reveal(
-                        Fields.bytes(ping.body(), 2).toStringUtf8(), Fields.number(Fields.bytes(ping.body(), 1), 1));
-            }
-            return message;
+            return switch (message) {
+                case RawBytes(ByteString body) -> body.isEmpty() ? new Ping() : message;
+                case Ping(ByteString body) ->
+                    Fields.bytes(body, 2).isEmpty()
+                            ? message
+                            : reveal(Fields.bytes(body, 2).toStringUtf8(), Fields.number(Fields.bytes(body, 1), 1));
+                case PrivvalRequest.OfChain _ -> message;
+            };
         } catch (UndecodableMessageException otherLayout) {
             return message;
         }
@@ -170,31 +172,36 @@ record Greenfield() implements Network {
 
         @Override
         public byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
-            if (request instanceof SignRawBytes reveal && reveal.uniqueId().equals(REVEAL)) {
-                return RequestCodec.encode(new Ping(Fields.of(1, Fields.of(1, height(reveal)))
-                        .concat(Fields.of(2, ByteString.copyFromUtf8(reveal.chainId())))));
-            }
-            return RequestCodec.encode(
-                    request instanceof Ping ? new RawBytes(ByteString.EMPTY) : request, validatorAddress);
+            return switch (request) {
+                case SignRawBytes reveal when reveal.uniqueId().equals(REVEAL) ->
+                    RequestCodec.encode(new Ping(Fields.of(1, Fields.of(1, height(reveal)))
+                            .concat(Fields.of(2, ByteString.copyFromUtf8(reveal.chainId())))));
+                case Ping _ -> RequestCodec.encode(new RawBytes(ByteString.EMPTY), validatorAddress);
+                case PrivvalRequest.OfChain _, RawBytes _ -> RequestCodec.encode(request, validatorAddress);
+            };
         }
 
         @Override
         public PrivvalReply decode(PrivvalRequest asked, ByteString validatorAddress, byte[] body)
                 throws UndecodableMessageException {
             PrivvalReply stock = ReplyCodec.decode(body);
-            if (stock instanceof PrivvalReply.Pong) {
-                ByteString reply = Fields.bytes(ByteString.copyFrom(body), 8);
-                ByteString error = Fields.bytes(reply, 2);
-                return error.isEmpty()
-                        ? new PrivvalReply.RawBytes(Fields.bytes(reply, 1, 2))
-                        : new PrivvalReply.Error(
-                                Answered.RAW_BYTES,
-                                (int) Fields.number(error, 1),
-                                Fields.bytes(error, 2).toStringUtf8());
-            }
-            boolean tag10 = stock instanceof PrivvalReply.RawBytes
-                    || (stock instanceof PrivvalReply.Error error && error.answered() == Answered.RAW_BYTES);
-            return tag10 && asked instanceof Ping ? new PrivvalReply.Pong() : stock;
+            return switch (stock) {
+                case PrivvalReply.Pong _ -> {
+                    ByteString reply = Fields.bytes(ByteString.copyFrom(body), 8);
+                    ByteString error = Fields.bytes(reply, 2);
+                    yield error.isEmpty()
+                            ? new PrivvalReply.RawBytes(Fields.bytes(reply, 1, 2))
+                            : new PrivvalReply.Error(
+                                    Answered.RAW_BYTES,
+                                    (int) Fields.number(error, 1),
+                                    Fields.bytes(error, 2).toStringUtf8());
+                }
+                // Tag 10 is the pong, whatever upstream reads in it.
+                case PrivvalReply.RawBytes _ -> asked instanceof Ping ? new PrivvalReply.Pong() : stock;
+                case PrivvalReply.Error error ->
+                    error.answered() == Answered.RAW_BYTES && asked instanceof Ping ? new PrivvalReply.Pong() : stock;
+                case PrivvalReply.PubKey _, PrivvalReply.SignedVote _, PrivvalReply.SignedProposal _ -> stock;
+            };
         }
     }
 }

@@ -76,17 +76,19 @@ record Polygon() implements Network {
     @Override
     public PrivvalRequest decode(byte[] body) throws UndecodableMessageException {
         PrivvalRequest request = RequestCodec.decode(body);
-        if (request instanceof SignProposal sign) {
-            BlockId blob = RequestCodec.blockId(Fields.bytes(ByteString.copyFrom(body), 5, 1, 8));
-            return new SignProposal(sign.chainId(), sign.proposal().withBlobId(blob));
-        }
-        if (request instanceof SignVote sign) {
-            ByteString second = Fields.bytes(ByteString.copyFrom(body), 3, 1, 11);
-            if (sign.vote().isPrecommitForBlock() || !second.isEmpty()) {
-                return sign.with(sign.vote().withSecondExtension(second));
+        return switch (request) {
+            case SignProposal sign -> {
+                BlockId blob = RequestCodec.blockId(Fields.bytes(ByteString.copyFrom(body), 5, 1, 8));
+                yield new SignProposal(sign.chainId(), sign.proposal().withBlobId(blob));
             }
-        }
-        return request;
+            case SignVote sign -> {
+                ByteString second = Fields.bytes(ByteString.copyFrom(body), 3, 1, 11);
+                yield sign.vote().isPrecommitForBlock() || !second.isEmpty()
+                        ? sign.with(sign.vote().withSecondExtension(second))
+                        : request;
+            }
+            case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _, SignRawBytes _ -> request;
+        };
     }
 
     @Override
@@ -154,16 +156,19 @@ record Polygon() implements Network {
 
         @Override
         public PrivvalRequest.Sign asks(PrivvalRequest.Sign stock) {
-            if (stock instanceof SignProposal sign) {
-                return new SignProposal(
-                        sign.chainId(),
-                        sign.proposal().withBlobId(sign.proposal().blockId()));
-            }
-            SignVote sign = (SignVote) stock;
-            long height = sign.vote().height();
-            ByteString second =
-                    height % BLOCKS_PER_CHECKPOINT == 0 ? checkpoint(CHECKPOINT) : placeholder(sign.chainId(), height);
-            return lacksSecondExtension(sign) ? sign.with(sign.vote().withSecondExtension(second)) : sign;
+            return switch (stock) {
+                case SignProposal sign ->
+                    new SignProposal(
+                            sign.chainId(),
+                            sign.proposal().withBlobId(sign.proposal().blockId()));
+                case SignVote sign -> {
+                    long height = sign.vote().height();
+                    ByteString second = height % BLOCKS_PER_CHECKPOINT == 0
+                            ? checkpoint(CHECKPOINT)
+                            : placeholder(sign.chainId(), height);
+                    yield lacksSecondExtension(sign) ? sign.with(sign.vote().withSecondExtension(second)) : sign;
+                }
+            };
         }
 
         @Override

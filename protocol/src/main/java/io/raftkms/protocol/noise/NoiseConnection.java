@@ -87,11 +87,10 @@ public final class NoiseConnection {
      * @throws IllegalStateException before {@link #open()}
      */
     public Inbound receive(byte[] bytes) throws NoiseException {
-        if (phase == Phase.CLOSED) {
-            throw new NoiseException("connection is closed");
-        }
-        if (phase == Phase.NEW) {
-            throw new IllegalStateException("open() must be called first");
+        switch (phase) {
+            case CLOSED -> throw new NoiseException("connection is closed");
+            case NEW -> throw new IllegalStateException("open() must be called first");
+            case AWAITING_NODE, ESTABLISHED -> {}
         }
         boolean accepted = false;
         try {

@@ -16,9 +16,11 @@ public sealed interface PrivvalRequest {
     sealed interface Sign extends OfChain {
         /** False if the request has a form that only a fork signs. */
         default boolean isStock() {
-            return this instanceof SignVote sign
-                    ? sign.vote().dated() && sign.vote().secondExtension().isEmpty()
-                    : ((SignProposal) this).proposal().blobId().isNil();
+            return switch (this) {
+                case SignVote sign ->
+                    sign.vote().dated() && sign.vote().secondExtension().isEmpty();
+                case SignProposal sign -> sign.proposal().blobId().isNil();
+            };
         }
     }
 

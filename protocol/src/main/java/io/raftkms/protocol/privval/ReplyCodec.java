@@ -80,21 +80,30 @@ public final class ReplyCodec {
     /** Returns whether a reply echoes the requested vote or proposal, ignoring the timestamp and extensions. */
     public static boolean repeats(byte[] body, PrivvalRequest asked, Voter voter) throws UndecodableMessageException {
         PrivvalWire.Message envelope = Envelope.read(body);
-        if (asked instanceof PrivvalRequest.SignVote sign) {
-            PrivvalWire.Vote vote = envelope.getSignedVoteResponse().getVote();
-            return vote.getType() == sign.vote().messageType()
-                    && vote.getHeight() == sign.vote().height()
-                    && vote.getRound() == sign.vote().round()
-                    && WireFields.fromWire(vote.getBlockId()).equals(sign.vote().blockId())
-                    && new Voter(vote.getValidatorAddress(), vote.getValidatorIndex()).equals(voter);
-        }
-        PrivvalWire.Proposal proposal = envelope.getSignedProposalResponse().getProposal();
-        return asked instanceof PrivvalRequest.SignProposal sign
-                && RequestCodec.toWire(sign.proposal()).toBuilder()
+        return switch (asked) {
+            case PrivvalRequest.SignVote sign -> {
+                PrivvalWire.Vote vote = envelope.getSignedVoteResponse().getVote();
+                yield vote.getType() == sign.vote().messageType()
+                        && vote.getHeight() == sign.vote().height()
+                        && vote.getRound() == sign.vote().round()
+                        && WireFields.fromWire(vote.getBlockId())
+                                .equals(sign.vote().blockId())
+                        && new Voter(vote.getValidatorAddress(), vote.getValidatorIndex()).equals(voter);
+            }
+            case PrivvalRequest.SignProposal sign -> {
+                PrivvalWire.Proposal proposal =
+                        envelope.getSignedProposalResponse().getProposal();
+                yield RequestCodec.toWire(sign.proposal()).toBuilder()
                         .setTimestamp(proposal.getTimestamp())
                         .setSignature(proposal.getSignature())
                         .build()
                         .equals(proposal);
+            }
+            case PrivvalRequest.PubKey _,
+                    PrivvalRequest.Ping _,
+                    PrivvalRequest.RawBytes _,
+                    PrivvalRequest.SignRawBytes _ -> false;
+        };
     }
 
     public static byte[] voteError(int code, String description) {
@@ -154,7 +163,12 @@ public final class ReplyCodec {
             case SIGNED_VOTE_RESPONSE -> vote(envelope.getSignedVoteResponse());
             case SIGNED_PROPOSAL_RESPONSE -> proposal(envelope.getSignedProposalResponse());
             case RAW_BYTES_RESPONSE -> rawBytes(envelope.getRawBytesResponse());
-            default -> throw Envelope.wrongDirection(envelope, "reply");
+            case PING_REQUEST,
+                    PUB_KEY_REQUEST,
+                    SIGN_VOTE_REQUEST,
+                    SIGN_PROPOSAL_REQUEST,
+                    RAW_BYTES_REQUEST,
+                    SUM_NOT_SET -> throw Envelope.wrongDirection(envelope, "reply");
         };
     }
 

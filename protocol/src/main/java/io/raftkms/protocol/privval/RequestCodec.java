@@ -41,7 +41,12 @@ public final class RequestCodec {
             case PING_REQUEST ->
                 new Ping(Fields.bytes(ByteString.copyFrom(body), PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER));
             case RAW_BYTES_REQUEST -> new RawBytes(envelope.getRawBytesRequest());
-            default -> throw Envelope.wrongDirection(envelope, "request");
+            case PUB_KEY_RESPONSE,
+                    SIGNED_VOTE_RESPONSE,
+                    SIGNED_PROPOSAL_RESPONSE,
+                    PING_RESPONSE,
+                    RAW_BYTES_RESPONSE,
+                    SUM_NOT_SET -> throw Envelope.wrongDirection(envelope, "request");
         };
     }
 
@@ -79,30 +84,30 @@ public final class RequestCodec {
      */
     public static byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
-        if (request instanceof PubKey pubKey) {
-            envelope.getPubKeyRequestBuilder().setChainId(pubKey.chainId());
-        } else if (request instanceof SignVote sign) {
-            envelope.getSignVoteRequestBuilder()
-                    .setVote(toWire(sign.vote(), validatorAddress))
-                    .setChainId(sign.chainId())
-                    .setSkipExtensionSigning(sign.skipExtensionSigning());
-        } else if (request instanceof SignProposal sign) {
-            envelope.getSignProposalRequestBuilder()
-                    .setProposal(toWire(sign.proposal()))
-                    .setChainId(sign.chainId());
-            BlockId blob = sign.proposal().blobId();
-            if (!blob.isNil()) {
-                ByteString field = Fields.of(8, WireFields.toWire(blob).toByteString());
-                return Fields.append(envelope.build().toByteString(), field, 5, 1)
+        switch (request) {
+            case PubKey(String chainId) -> envelope.getPubKeyRequestBuilder().setChainId(chainId);
+            case SignVote sign ->
+                envelope.getSignVoteRequestBuilder()
+                        .setVote(toWire(sign.vote(), validatorAddress))
+                        .setChainId(sign.chainId())
+                        .setSkipExtensionSigning(sign.skipExtensionSigning());
+            case SignProposal sign -> {
+                envelope.getSignProposalRequestBuilder()
+                        .setProposal(toWire(sign.proposal()))
+                        .setChainId(sign.chainId());
+                BlockId blob = sign.proposal().blobId();
+                if (!blob.isNil()) {
+                    ByteString field = Fields.of(8, WireFields.toWire(blob).toByteString());
+                    return Fields.append(envelope.build().toByteString(), field, 5, 1)
+                            .toByteArray();
+                }
+            }
+            case RawBytes(ByteString body) -> envelope.setRawBytesRequest(body);
+            case SignRawBytes sign -> envelope.setRawBytesRequest(body(sign));
+            case Ping(ByteString body) -> {
+                return Fields.of(PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER, body)
                         .toByteArray();
             }
-        } else if (request instanceof RawBytes raw) {
-            envelope.setRawBytesRequest(raw.body());
-        } else if (request instanceof SignRawBytes sign) {
-            envelope.setRawBytesRequest(body(sign));
-        } else {
-            return Fields.of(PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER, ((Ping) request).body())
-                    .toByteArray();
         }
         return envelope.build().toByteArray();
     }

@@ -50,22 +50,14 @@ public final class RequestLimits {
      * network.
      */
     public static Optional<String> violation(PrivvalRequest request) {
-        if (request instanceof SignVote sign) {
-            return firstOf(() -> ofChainId(sign.chainId()), () -> ofVote(sign.vote()));
-        }
-        if (request instanceof SignProposal sign) {
-            return firstOf(() -> ofChainId(sign.chainId()), () -> ofProposal(sign.proposal()));
-        }
-        if (request instanceof SignRawBytes sign) {
-            return ofChainId(sign.chainId());
-        }
-        if (request instanceof PubKey pubKey) {
-            return ofChainId(pubKey.chainId());
-        }
-        if (request instanceof Ping || request instanceof RawBytes) {
-            return Optional.empty();
-        }
-        throw new AssertionError(request);
+        return switch (request) {
+            case SignVote(String chainId, Vote vote, _) -> firstOf(() -> ofChainId(chainId), () -> ofVote(vote));
+            case SignProposal(String chainId, Proposal proposal) ->
+                firstOf(() -> ofChainId(chainId), () -> ofProposal(proposal));
+            case SignRawBytes sign -> ofChainId(sign.chainId());
+            case PubKey(String chainId) -> ofChainId(chainId);
+            case Ping _, RawBytes _ -> Optional.empty();
+        };
     }
 
     private static Optional<String> ofChainId(String chainId) {

@@ -86,11 +86,10 @@ public final class SecretConnection {
      * @throws IllegalStateException before {@link #open()}
      */
     public Inbound receive(byte[] bytes) throws SecretConnectionException {
-        if (phase == Phase.CLOSED) {
-            throw new SecretConnectionException(Reason.CLOSED, "connection is closed");
-        }
-        if (phase == Phase.NEW) {
-            throw new IllegalStateException("open() must be called first");
+        switch (phase) {
+            case CLOSED -> throw new SecretConnectionException(Reason.CLOSED, "connection is closed");
+            case NEW -> throw new IllegalStateException("open() must be called first");
+            case AWAITING_EPHEMERAL_KEY, AWAITING_AUTH, ESTABLISHED -> {}
         }
         boolean accepted = false;
         try {

@@ -149,19 +149,21 @@ public final class ChainDriver {
          * may have to see first where the chain is.
          */
         final synchronized void note(HeightRoundStep at, SigningOutcome outcome) {
-            if (outcome instanceof SigningOutcome.Signed) {
-                boolean joined = latencies.isEmpty()
-                        && !lost.isEmpty()
-                        && lost.get(0).at().height() < at.height();
-                if (joined) {
-                    lost.removeIf(loss -> loss.outcome() instanceof SigningOutcome.Refused
-                            && at.height() - loss.at().height() < JOINING);
+            switch (outcome) {
+                case SigningOutcome.Signed _ -> {
+                    boolean joined = latencies.isEmpty()
+                            && !lost.isEmpty()
+                            && lost.get(0).at().height() < at.height();
+                    if (joined) {
+                        lost.removeIf(loss -> loss.outcome() instanceof SigningOutcome.Refused
+                                && at.height() - loss.at().height() < JOINING);
+                    }
+                    latencies
+                            .computeIfAbsent(at.step(), step -> new ArrayList<>())
+                            .add(outcome.took().toNanos());
                 }
-                latencies
-                        .computeIfAbsent(at.step(), step -> new ArrayList<>())
-                        .add(outcome.took().toNanos());
-            } else {
-                lost.add(new ChainReport.Loss(at, outcome));
+                case SigningOutcome.Refused _, SigningOutcome.Invalid _, SigningOutcome.Lost _ ->
+                    lost.add(new ChainReport.Loss(at, outcome));
             }
         }
 

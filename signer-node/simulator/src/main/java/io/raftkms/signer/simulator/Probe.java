@@ -147,16 +147,17 @@ final class Probe {
     }
 
     void refused(SigningOutcome outcome) throws CheckFailedException {
-        if (outcome instanceof SigningOutcome.Lost) {
-            checkPromise(false, "expected an error response, but the request was " + text(outcome));
-            return;
+        switch (outcome) {
+            case SigningOutcome.Lost _ ->
+                checkPromise(false, "expected an error response, but the request was " + text(outcome));
+            case SigningOutcome.Signed _, SigningOutcome.Invalid _ ->
+                throw new CheckFailedException("expected a refusal, but the request was " + text(outcome));
+            case SigningOutcome.Refused refused -> {
+                checkPromise(!refused.description().isBlank(), "the refusal has no description");
+                checkPromise(node().ping(), "no response to a ping after the refusal");
+                checkPromise(node().connection().equals(refused.connection()), "the link was closed after the refusal");
+            }
         }
-        if (!(outcome instanceof SigningOutcome.Refused refused)) {
-            throw new CheckFailedException("expected a refusal, but the request was " + text(outcome));
-        }
-        checkPromise(!refused.description().isBlank(), "the refusal has no description");
-        checkPromise(node().ping(), "no response to a ping after the refusal");
-        checkPromise(node().connection().equals(refused.connection()), "the link was closed after the refusal");
     }
 
     /** A new vote must be signed, over any connection. Promised by raftkms: within the time limit. */
@@ -208,13 +209,12 @@ final class Probe {
 
     /** Describes how a request ended, in words that are the same for equal outcomes. */
     static String text(SigningOutcome outcome) {
-        if (outcome instanceof SigningOutcome.Refused refused) {
-            return "refused: " + refused.description();
-        }
-        if (outcome instanceof SigningOutcome.Invalid invalid) {
-            return "answered with an invalid response: " + invalid.reason();
-        }
-        return outcome instanceof SigningOutcome.Lost ? "not answered: the link closed or timed out" : "signed";
+        return switch (outcome) {
+            case SigningOutcome.Refused refused -> "refused: " + refused.description();
+            case SigningOutcome.Invalid invalid -> "answered with an invalid response: " + invalid.reason();
+            case SigningOutcome.Lost _ -> "not answered: the link closed or timed out";
+            case SigningOutcome.Signed _ -> "signed";
+        };
     }
 
     static void demand(boolean condition, String otherwise) throws CheckFailedException {

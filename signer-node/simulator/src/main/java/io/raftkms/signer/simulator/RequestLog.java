@@ -199,23 +199,27 @@ final class RequestLog {
             Optional<ByteString> extension) {
 
         static AskedBytes of(Network network, PrivvalRequest request) {
-            if (request instanceof PrivvalRequest.SignVote asked) {
-                return ofVote(network, asked);
-            }
-            if (request instanceof PrivvalRequest.SignProposal asked) {
-                return new AskedBytes(
-                        network,
-                        request,
-                        Observation.Kind.PROPOSAL,
-                        asked.chainId(),
-                        position(asked.proposal().height(), asked.proposal().round(), Step.PROPOSAL),
-                        Optional.empty());
-            }
-            if (request instanceof PrivvalRequest.SignRawBytes asked) {
-                return new AskedBytes(
-                        network, asked, Observation.Kind.RAW, asked.chainId(), HeightRoundStep.ZERO, Optional.empty());
-            }
-            throw new IllegalArgumentException("not a signing request: " + request);
+            return switch (request) {
+                case PrivvalRequest.SignVote asked -> ofVote(network, asked);
+                case PrivvalRequest.SignProposal asked ->
+                    new AskedBytes(
+                            network,
+                            request,
+                            Observation.Kind.PROPOSAL,
+                            asked.chainId(),
+                            position(asked.proposal().height(), asked.proposal().round(), Step.PROPOSAL),
+                            Optional.empty());
+                case PrivvalRequest.SignRawBytes asked ->
+                    new AskedBytes(
+                            network,
+                            asked,
+                            Observation.Kind.RAW,
+                            asked.chainId(),
+                            HeightRoundStep.ZERO,
+                            Optional.empty());
+                case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ ->
+                    throw new IllegalArgumentException("not a signing request: " + request);
+            };
         }
 
         private static AskedBytes ofVote(Network network, PrivvalRequest.SignVote asked) {
@@ -236,12 +240,13 @@ final class RequestLog {
 
         /** The sign bytes as requested; for raw bytes, the body of the request. */
         ByteString signBytes() {
-            if (request instanceof PrivvalRequest.SignRawBytes asked) {
-                return RequestCodec.body(asked);
-            }
-            return request instanceof PrivvalRequest.SignVote asked
-                    ? network.signBytes(asked)
-                    : network.signBytes((PrivvalRequest.SignProposal) request);
+            return switch (request) {
+                case PrivvalRequest.SignRawBytes asked -> RequestCodec.body(asked);
+                case PrivvalRequest.SignVote asked -> network.signBytes(asked);
+                case PrivvalRequest.SignProposal asked -> network.signBytes(asked);
+                case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ ->
+                    throw new IllegalStateException("not a signing request: " + request);
+            };
         }
 
         /** The sign bytes of the second extension, where a fork has one. */

@@ -243,13 +243,17 @@ public final class SimulatedValidator implements AutoCloseable {
     }
 
     private SigningOutcome answer(PrivvalRequest request, RequestLog.Entry entry, Reply reply) throws IOException {
-        if (request instanceof PrivvalRequest.SignRawBytes) {
-            return entry.rawBytesSigned(
-                    read(request, reply, PrivvalReply.RawBytes.class).signature(), reply.connection());
-        }
-        return request instanceof PrivvalRequest.SignProposal
-                ? entry.proposalSigned(read(request, reply, PrivvalReply.SignedProposal.class), reply.connection())
-                : entry.voteSigned(read(request, reply, PrivvalReply.SignedVote.class), reply.connection());
+        return switch (request) {
+            case PrivvalRequest.SignRawBytes _ ->
+                entry.rawBytesSigned(
+                        read(request, reply, PrivvalReply.RawBytes.class).signature(), reply.connection());
+            case PrivvalRequest.SignProposal _ ->
+                entry.proposalSigned(read(request, reply, PrivvalReply.SignedProposal.class), reply.connection());
+            case PrivvalRequest.SignVote _ ->
+                entry.voteSigned(read(request, reply, PrivvalReply.SignedVote.class), reply.connection());
+            case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ ->
+                throw new IllegalArgumentException("not a signing request: " + request);
+        };
     }
 
     /**
@@ -430,13 +434,12 @@ public final class SimulatedValidator implements AutoCloseable {
 
         /** Why there is no signature; empty if there is one. */
         default String why() {
-            if (this instanceof Refused refused) {
-                return "refused: " + refused.description();
-            }
-            if (this instanceof Invalid invalid) {
-                return "invalid: " + invalid.reason();
-            }
-            return this instanceof Lost lost ? "lost: " + lost.reason() : "";
+            return switch (this) {
+                case Refused refused -> "refused: " + refused.description();
+                case Invalid invalid -> "invalid: " + invalid.reason();
+                case Lost lost -> "lost: " + lost.reason();
+                case Signed _ -> "";
+            };
         }
 
         /**

@@ -36,7 +36,8 @@ public final class KeyFaultException extends Exception {
             case UNSUPPORTED_KEY -> MessageCode.KEY_TYPE_UNSUPPORTED;
             case OTHER_KIND -> MessageCode.KEY_OTHER_KIND;
             case WRONG_PASSPHRASE -> MessageCode.KEY_PASSPHRASE_WRONG;
-            default -> MessageCode.KEY_DAMAGED;
+            case TOO_LARGE, MALFORMED, MISSING_FIELD, UNKNOWN_FIELD, BAD_VALUE, CONTRADICTION ->
+                MessageCode.KEY_DAMAGED;
         };
         String toDo = e.acceptingCommand()
                 .map(command -> "Run: " + Remedy.local(command).with(file, "NEW-FILE")

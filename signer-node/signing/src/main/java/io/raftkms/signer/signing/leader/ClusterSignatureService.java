@@ -220,11 +220,14 @@ public final class ClusterSignatureService implements SignatureService {
             reply.whenComplete((outcome, failure) -> {
                 if (failure != null) {
                     unanswered(number, reasonOf(failure));
-                } else if (outcome instanceof Unanswered notNow) {
-                    unanswered(number, notNow.reason());
-                } else {
-                    retries.answered();
-                    result.complete(outcome);
+                    return;
+                }
+                switch (outcome) {
+                    case Unanswered(Reason reason) -> unanswered(number, reason);
+                    case SignatureResult.Signed _, SignatureResult.Refused _ -> {
+                        retries.answered();
+                        result.complete(outcome);
+                    }
                 }
             });
         }

@@ -41,7 +41,11 @@ public final class ForwardCodec {
         ForwardedRequest.Builder message = request.request() instanceof PrivvalRequest.Sign sign && !sign.isStock()
                 ? ForwardedRequest.newBuilder().setForkMessage(body)
                 : ForwardedRequest.newBuilder().setPrivvalMessage(body);
-        return message.setConnection(request instanceof SigningRequest signing ? signing.connection() : 0)
+        long connection = switch (request) {
+            case SigningRequest signing -> signing.connection();
+            case LeaderRequest.RawBytesRequest _ -> 0;
+        };
+        return message.setConnection(connection)
                 .setKeyType(key.type().wireName())
                 .setPublicKey(key.bytes())
                 .setValidator(request.validator())
@@ -153,27 +157,26 @@ public final class ForwardCodec {
 
     public static byte[] encode(SignatureResult result) {
         ForwardedReply.Builder message = ForwardedReply.newBuilder();
-        if (result instanceof SignatureResult.Signed signed) {
-            ForwardedReply.Signed.Builder body = ForwardedReply.Signed.newBuilder()
-                    .setSignature(signed.signature())
-                    .setSeconds(signed.timestamp().getEpochSecond())
-                    .setNanos(signed.timestamp().getNano());
-            signed.extensionSignature().ifPresent(body::setExtensionSignature);
-            signed.secondExtensionSignature().ifPresent(body::setSecondExtensionSignature);
-            message.setSigned(body);
-        } else if (result instanceof SignatureResult.Refused refused) {
-            message.setRefused(ForwardedReply.Refused.newBuilder()
-                    .setDescription(refused.reason().sentence())
-                    .setCode(refused.reason().code().word())
-                    .setMark(refused.reason()
-                            .mark()
-                            .map(HeightRoundStep::toString)
-                            .orElse(""))
-                    .setByMember(!refused.byLedger()));
-        } else if (result instanceof SignatureResult.Unanswered unanswered) {
-            message.setNotNow(ForwardedReply.NotNow.newBuilder()
-                    .setReason(unanswered.reason().sentence())
-                    .setCode(unanswered.reason().code().word()));
+        switch (result) {
+            case SignatureResult.Signed signed -> {
+                ForwardedReply.Signed.Builder body = ForwardedReply.Signed.newBuilder()
+                        .setSignature(signed.signature())
+                        .setSeconds(signed.timestamp().getEpochSecond())
+                        .setNanos(signed.timestamp().getNano());
+                signed.extensionSignature().ifPresent(body::setExtensionSignature);
+                signed.secondExtensionSignature().ifPresent(body::setSecondExtensionSignature);
+                message.setSigned(body);
+            }
+            case SignatureResult.Refused(Reason reason, boolean byLedger) ->
+                message.setRefused(ForwardedReply.Refused.newBuilder()
+                        .setDescription(reason.sentence())
+                        .setCode(reason.code().word())
+                        .setMark(reason.mark().map(HeightRoundStep::toString).orElse(""))
+                        .setByMember(!byLedger));
+            case SignatureResult.Unanswered(Reason reason) ->
+                message.setNotNow(ForwardedReply.NotNow.newBuilder()
+                        .setReason(reason.sentence())
+                        .setCode(reason.code().word()));
         }
         return message.build().toByteArray();
     }

@@ -32,13 +32,13 @@ public sealed interface LeaderRequest {
      * @throws IllegalArgumentException if it does not, or if it is not a signing request
      */
     static LeaderRequest of(ConsensusPublicKey key, String validator, long connection, PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.Sign sign) {
-            return SigningRequest.of(new KeyId(sign.chainId(), key), validator, connection, sign);
-        }
-        if (request instanceof PrivvalRequest.SignRawBytes raw) {
-            return new RawBytesRequest(new KeyId(raw.chainId(), key), validator, raw);
-        }
-        throw new IllegalArgumentException("only votes, proposals and raw bytes can be signed");
+        return switch (request) {
+            case PrivvalRequest.Sign sign ->
+                SigningRequest.of(new KeyId(sign.chainId(), key), validator, connection, sign);
+            case PrivvalRequest.SignRawBytes raw -> new RawBytesRequest(new KeyId(raw.chainId(), key), validator, raw);
+            case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ ->
+                throw new IllegalArgumentException("only votes, proposals and raw bytes can be signed");
+        };
     }
 
     /**
@@ -64,13 +64,18 @@ public sealed interface LeaderRequest {
          * @throws IllegalArgumentException if it does not
          */
         static SigningRequest of(KeyId key, String validator, long connection, PrivvalRequest.Sign request) {
-            if (request instanceof PrivvalRequest.SignProposal asked) {
-                Proposal proposal = asked.proposal();
-                HeightRoundStep at = new HeightRoundStep(proposal.height(), proposal.round(), Step.PROPOSAL);
-                Reservation reservation = new Reservation(at, SignBytes.proposal(key.chainId(), proposal));
-                return new SigningRequest(key, validator, connection, request, reservation, Optional.empty());
-            }
-            PrivvalRequest.SignVote asked = (PrivvalRequest.SignVote) request;
+            return switch (request) {
+                case PrivvalRequest.SignProposal(_, Proposal proposal) -> {
+                    HeightRoundStep at = new HeightRoundStep(proposal.height(), proposal.round(), Step.PROPOSAL);
+                    Reservation reservation = new Reservation(at, SignBytes.proposal(key.chainId(), proposal));
+                    yield new SigningRequest(key, validator, connection, request, reservation, Optional.empty());
+                }
+                case PrivvalRequest.SignVote asked -> ofVote(key, validator, connection, asked);
+            };
+        }
+
+        private static SigningRequest ofVote(
+                KeyId key, String validator, long connection, PrivvalRequest.SignVote asked) {
             Vote vote = asked.vote();
             Step step = vote.messageType() == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
             if (vote.messageType() != step.messageType()) {
@@ -82,7 +87,7 @@ public sealed interface LeaderRequest {
                     key,
                     validator,
                     connection,
-                    request,
+                    asked,
                     new Reservation(at, SignBytes.vote(key.chainId(), vote)),
                     extended
                             ? Optional.of(
@@ -97,7 +102,10 @@ public sealed interface LeaderRequest {
 
         /** The bytes that are signed unchanged along with a precommit, on a network that has them. */
         Optional<ByteString> secondExtension() {
-            return request instanceof PrivvalRequest.SignVote vote ? vote.vote().secondExtension() : Optional.empty();
+            return switch (request) {
+                case PrivvalRequest.SignVote vote -> vote.vote().secondExtension();
+                case PrivvalRequest.SignProposal _ -> Optional.empty();
+            };
         }
 
         /**

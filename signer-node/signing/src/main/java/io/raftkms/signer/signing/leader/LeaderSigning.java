@@ -159,10 +159,13 @@ public final class LeaderSigning {
     }
 
     private CompletableFuture<SignatureResult> answer(LeaderRequest request, Duration remaining) {
-        if (request instanceof RawBytesRequest raw) {
-            return signRawBytes(raw, remaining);
-        }
-        SigningRequest signing = (SigningRequest) request;
+        return switch (request) {
+            case RawBytesRequest raw -> signRawBytes(raw, remaining);
+            case SigningRequest signing -> signInTurn(signing, remaining);
+        };
+    }
+
+    private CompletableFuture<SignatureResult> signInTurn(SigningRequest signing, Duration remaining) {
         CompletableFuture<SignatureResult> decided = release.hasKey(signing.key())
                 ? turns.inTurn(signing, () -> member.ledger().key(signing.key()), remaining, left -> {
                     times.waitedForTurn(
@@ -261,10 +264,14 @@ public final class LeaderSigning {
     /** All three paths end here. */
     private CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
         report(() -> {
-            if (!(decision instanceof Decision.Refuse refuse)) {
-                contradictions.granted(request);
-            } else if (refuse.reason() == RefusalReason.CONFLICT && contradictions.conflict(request)) {
-                unlogged.contradicted(request.key(), request.validator(), request.reservation(), member.ledger());
+            switch (decision) {
+                case Decision.Reserve _, Decision.Reuse _ -> contradictions.granted(request);
+                case Decision.Refuse refuse -> {
+                    if (refuse.reason() == RefusalReason.CONFLICT && contradictions.conflict(request)) {
+                        unlogged.contradicted(
+                                request.key(), request.validator(), request.reservation(), member.ledger());
+                    }
+                }
             }
         });
         long askedNanos = nanoTime.getAsLong();
@@ -294,19 +301,22 @@ public final class LeaderSigning {
         }
         return appended.thenCompose(outcome -> {
             times.waitedForCommit(request.key().chainId(), nanoTime.getAsLong() - startNanos);
-            if (outcome instanceof Submission.NoOutcome unknown) {
-                return notCommitted(unknown.reason());
+            switch (outcome) {
+                case Submission.NoOutcome unknown -> {
+                    return notCommitted(unknown.reason());
+                }
+                case Submission.Applied committed -> {
+                    committed.times().ifPresent(passed -> {
+                        times.took(SigningPhase.SUBMIT, passed.appended() - askedNanos);
+                        times.took(SigningPhase.REPLICATE, passed.committed() - passed.appended());
+                        times.took(SigningPhase.APPLY, System.nanoTime() - passed.committed());
+                    });
+                    Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
+                    return committed.answer() instanceof Answer.Decided decided
+                            ? resultOf(request, decided.decision(), left)
+                            : defect("the ledger returned no decision for a reservation");
+                }
             }
-            Submission.Applied committed = (Submission.Applied) outcome;
-            committed.times().ifPresent(passed -> {
-                times.took(SigningPhase.SUBMIT, passed.appended() - askedNanos);
-                times.took(SigningPhase.REPLICATE, passed.committed() - passed.appended());
-                times.took(SigningPhase.APPLY, System.nanoTime() - passed.committed());
-            });
-            Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
-            return committed.answer() instanceof Answer.Decided decided
-                    ? resultOf(request, decided.decision(), left)
-                    : defect("the ledger returned no decision for a reservation");
         });
     }
 
@@ -374,13 +384,17 @@ public final class LeaderSigning {
             });
         }
         return result.thenApply(answer -> {
-            if (!(answer instanceof Unanswered)) {
-                Optional<Reason> reason =
-                        answer instanceof Refused refused ? Optional.of(refused.reason()) : Optional.empty();
-                report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), asked.request(), reason));
+            switch (answer) {
+                case SignatureResult.Signed _ -> reportRawBytes(asked, Optional.empty());
+                case Refused refused -> reportRawBytes(asked, Optional.of(refused.reason()));
+                case Unanswered _ -> {}
             }
             return answer;
         });
+    }
+
+    private void reportRawBytes(RawBytesRequest asked, Optional<Reason> refusal) {
+        report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), asked.request(), refusal));
     }
 
     /** Returns the reason why the key may not sign raw bytes now, if any. */

@@ -34,17 +34,19 @@ final class ReceivedSignatures {
             return result;
         }
         SignatureVerifier verifier = verifiers.computeIfAbsent(asked.key().publicKey(), SignatureVerifier::of);
-        boolean fits = asked instanceof RawBytesRequest raw
-                ? verifier.verifies(raw.signBytes(), signed.signature())
-                : fits(verifier, (SigningRequest) asked, signed);
+        boolean fits = switch (asked) {
+            case RawBytesRequest raw -> verifier.verifies(raw.signBytes(), signed.signature());
+            case SigningRequest signing -> fits(verifier, signing, signed);
+        };
         if (fits) {
             return result;
         }
         LOG.error(
                 "ALARM: the leader's signature for {} on chain {} does not match the request and was not released",
-                asked instanceof SigningRequest signing
-                        ? signing.reservation().at()
-                        : ((RawBytesRequest) asked).request().uniqueId(),
+                switch (asked) {
+                    case SigningRequest signing -> signing.reservation().at();
+                    case RawBytesRequest raw -> raw.request().uniqueId();
+                },
                 asked.key().chainId());
         return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the leader's signature does not match the request"));
     }
@@ -53,14 +55,21 @@ final class ReceivedSignatures {
         ByteString bytes = asked.reservation().signBytes();
         CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
         // A vote may come back with a previously reserved timestamp. A proposal must have the requested timestamp.
-        if (message instanceof CanonicalVote vote) {
-            if (!GoTime.isEncodable(signed.timestamp())
-                    || (!vote.dated() && !signed.timestamp().equals(vote.timestamp()))) {
-                return false;
+        switch (message) {
+            case CanonicalVote vote -> {
+                if (!GoTime.isEncodable(signed.timestamp())
+                        || (!vote.dated() && !signed.timestamp().equals(vote.timestamp()))) {
+                    return false;
+                }
+                bytes = vote.withTimestamp(signed.timestamp()).signBytes();
             }
-            bytes = vote.withTimestamp(signed.timestamp()).signBytes();
-        } else if (!((CanonicalProposal) message).timestamp().equals(signed.timestamp())) {
-            return false;
+            case CanonicalProposal proposal -> {
+                if (!proposal.timestamp().equals(signed.timestamp())) {
+                    return false;
+                }
+            }
+            case CanonicalMessage.CanonicalExtension _ ->
+                throw new IllegalStateException("a vote extension is never reserved");
         }
         if (!verifier.verifies(bytes, signed.signature()) || !fitsSecondExtension(verifier, asked, signed)) {
             return false;

@@ -257,32 +257,38 @@ public final class RelaySignatureService implements SignatureService {
                 return;
             }
             calls.remove(member);
-            if (answer instanceof Signed) {
-                end(answer);
-                retriesTo(member).answered();
-                copies.signed(member, nanoTime.getAsLong());
-                if (extra.isZero()) {
-                    measured(nanoTime.getAsLong() - askedNanos);
+            switch (answer) {
+                case Signed _ -> {
+                    end(answer);
+                    retriesTo(member).answered();
+                    copies.signed(member, nanoTime.getAsLong());
+                    if (extra.isZero()) {
+                        measured(nanoTime.getAsLong() - askedNanos);
+                    }
+                    if (member != first && overtakenReports.compareAndSet(reportsBefore, reportsBefore + 1)) {
+                        members.overtaken(first);
+                    }
+                    return;
                 }
-                if (member != first && overtakenReports.compareAndSet(reportsBefore, reportsBefore + 1)) {
-                    members.overtaken(first);
+                case Unanswered(Reason reason) -> {
+                    // A reason reported by a member is more informative than another member being unreachable.
+                    if (reason.code() != ReasonCode.MEMBERS_UNREACHABLE
+                            || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
+                        lastReason = reason;
+                    }
+                    failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
                 }
-                return;
-            }
-            if (answer instanceof Unanswered unanswered) {
-                // A reason reported by a member is more informative than another member being unreachable.
-                if (unanswered.reason().code() != ReasonCode.MEMBERS_UNREACHABLE
-                        || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
-                    lastReason = unanswered.reason();
+                case Refused refused when !refused.byLedger() -> {
+                    lastReason = refused.reason();
+                    refusals.put(member, refused);
                 }
-                failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
-            } else if (answer instanceof Refused refused && !refused.byLedger()) {
-                lastReason = refused.reason();
-                refusals.put(member, refused);
-            } else if (byLedger.isEmpty()) {
-                // A signature that was decided before this refusal may still be on its way.
-                byLedger = Optional.of((Refused) answer);
-                askNextAfter(patience);
+                case Refused refused -> {
+                    if (byLedger.isEmpty()) {
+                        // A signature that was decided before this refusal may still be on its way.
+                        byLedger = Optional.of(refused);
+                        askNextAfter(patience);
+                    }
+                }
             }
             if (byLedger.isEmpty() || calls.isEmpty()) {
                 askNext();

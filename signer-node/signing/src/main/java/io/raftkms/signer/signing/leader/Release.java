@@ -138,15 +138,17 @@ public final class Release {
      * can sign them or does not need to.
      */
     Optional<Reason> whyUnsignable(LeaderRequest request) {
-        if (request instanceof RawBytesRequest raw) {
-            String what = "the request " + raw.request().uniqueId();
-            return whyUnsignable(raw.key(), "raw bytes", what, raw.signBytes().size());
-        }
-        SigningRequest signing = (SigningRequest) request;
-        return signing.extensionBytes()
-                .filter(extension -> !signing.extensionIsEmpty())
-                .flatMap(extension ->
-                        whyUnsignable(signing.key(), "vote extensions", "the vote extension", extension.size()));
+        return switch (request) {
+            case RawBytesRequest raw -> {
+                String what = "the request " + raw.request().uniqueId();
+                yield whyUnsignable(raw.key(), "raw bytes", what, raw.signBytes().size());
+            }
+            case SigningRequest signing ->
+                signing.extensionBytes()
+                        .filter(extension -> !signing.extensionIsEmpty())
+                        .flatMap(extension -> whyUnsignable(
+                                signing.key(), "vote extensions", "the vote extension", extension.size()));
+        };
     }
 
     private Optional<Reason> whyUnsignable(KeyId key, String kind, String what, int size) {
@@ -170,14 +172,19 @@ public final class Release {
      * @param remaining time until the caller stops waiting for the answer
      */
     CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
-        if (decision instanceof Decision.Refuse refuse) {
-            refusals.accept(refuse.reason());
-            return refused(
-                    Reason.of(request.key().chainId(), request.reservation().at(), refuse));
-        }
-        ByteString reserved = decision instanceof Decision.Reserve reserve
-                ? reserve.reservation().signBytes()
-                : ((Decision.Reuse) decision).signBytes();
+        return switch (decision) {
+            case Decision.Refuse refuse -> {
+                refusals.accept(refuse.reason());
+                yield refused(
+                        Reason.of(request.key().chainId(), request.reservation().at(), refuse));
+            }
+            case Decision.Reserve(Reservation reservation) -> signReserved(request, reservation.signBytes(), remaining);
+            case Decision.Reuse reuse -> signReserved(request, reuse.signBytes(), remaining);
+        };
+    }
+
+    private CompletableFuture<SignatureResult> signReserved(
+            SigningRequest request, ByteString reserved, Duration remaining) {
         return ifPossible(request.key(), remaining, key -> sign(key, reserved, request, remaining));
     }
 
@@ -241,9 +248,12 @@ public final class Release {
                 || !message.get().at().equals(Optional.of(request.reservation().at()))) {
             return defect("the decision is for a different position");
         }
-        Instant timestamp = message.get() instanceof CanonicalVote vote
-                ? vote.timestamp()
-                : ((CanonicalProposal) message.get()).timestamp();
+        Instant timestamp = switch (message.get()) {
+            case CanonicalVote vote -> vote.timestamp();
+            case CanonicalProposal proposal -> proposal.timestamp();
+            case CanonicalMessage.CanonicalExtension _ ->
+                throw new IllegalStateException("a vote extension has no position");
+        };
         Optional<ByteString> extension =
                 request.extensionIsEmpty() && !key.traits().signsText() ? Optional.empty() : request.extensionBytes();
         if (extension.isPresent() && !isPrecommitForBlock(message.get())) {

@@ -82,12 +82,13 @@ final class RequestBudget {
     }
 
     private static int payloadBytes(LeaderRequest request) {
-        if (request.request() instanceof PrivvalRequest.SignVote sign) {
-            return sign.vote().extension().size()
-                    + sign.vote().secondExtension().map(ByteString::size).orElse(0);
-        }
-        return request.request() instanceof PrivvalRequest.SignRawBytes raw
-                ? raw.rawBytes().size() + raw.uniqueId().length()
-                : 0;
+        return switch (request.request()) {
+            case PrivvalRequest.SignVote sign ->
+                sign.vote().extension().size()
+                        + sign.vote().secondExtension().map(ByteString::size).orElse(0);
+            case PrivvalRequest.SignRawBytes raw ->
+                raw.rawBytes().size() + raw.uniqueId().length();
+            case PrivvalRequest.SignProposal _, PrivvalRequest.PubKey _ -> 0;
+        };
     }
 }

@@ -115,14 +115,16 @@ public final class DecisionLog implements LinkEvents {
 
     /** Empty unless the request is a well-formed vote or proposal. */
     public static Optional<HeightRoundStep> position(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote vote) {
-            return position(
-                    vote.vote().height(), vote.vote().round(), step(vote.vote().messageType()));
-        }
-        if (request instanceof PrivvalRequest.SignProposal proposal) {
-            return position(proposal.proposal().height(), proposal.proposal().round(), Step.PROPOSAL);
-        }
-        return Optional.empty();
+        return switch (request) {
+            case PrivvalRequest.SignVote(_, Vote vote, _) ->
+                position(vote.height(), vote.round(), step(vote.messageType()));
+            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
+                position(proposal.height(), proposal.round(), Step.PROPOSAL);
+            case PrivvalRequest.SignRawBytes _,
+                    PrivvalRequest.PubKey _,
+                    PrivvalRequest.Ping _,
+                    PrivvalRequest.RawBytes _ -> Optional.empty();
+        };
     }
 
     static boolean isPrecommit(PrivvalRequest request) {
@@ -132,26 +134,23 @@ public final class DecisionLog implements LinkEvents {
 
     /** Formats a request as {@code precommit:1F2E3D4C5B at h/r/s 12/0/3}; never fails, even on malformed requests. */
     static String describe(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote asked) {
-            Vote vote = asked.vote();
-            Step step = step(vote.messageType());
-            String kind = step == Step.NONE ? "vote of type " + vote.messageType() : step.toString();
-            return kind + ":" + prefix(vote.blockId()) + " at h/r/s " + vote.height() + "/" + vote.round() + "/"
-                    + step.number();
-        }
-        if (request instanceof PrivvalRequest.SignProposal asked) {
-            Proposal proposal = asked.proposal();
-            return Step.PROPOSAL + ":" + prefix(proposal.blockId()) + " at h/r/s " + proposal.height() + "/"
-                    + proposal.round() + "/" + Step.PROPOSAL.number();
-        }
-        if (request instanceof PrivvalRequest.SignRawBytes asked) {
-            return "raw bytes " + PrintableText.quote(asked.uniqueId()) + " of "
-                    + asked.rawBytes().size() + " bytes";
-        }
-        if (request instanceof PrivvalRequest.PubKey) {
-            return "public key";
-        }
-        return request instanceof PrivvalRequest.Ping ? "ping" : "raw bytes";
+        return switch (request) {
+            case PrivvalRequest.SignVote(_, Vote vote, _) -> {
+                Step step = step(vote.messageType());
+                String kind = step == Step.NONE ? "vote of type " + vote.messageType() : step.toString();
+                yield kind + ":" + prefix(vote.blockId()) + " at h/r/s " + vote.height() + "/" + vote.round() + "/"
+                        + step.number();
+            }
+            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
+                Step.PROPOSAL + ":" + prefix(proposal.blockId()) + " at h/r/s " + proposal.height() + "/"
+                        + proposal.round() + "/" + Step.PROPOSAL.number();
+            case PrivvalRequest.SignRawBytes asked ->
+                "raw bytes " + PrintableText.quote(asked.uniqueId()) + " of "
+                        + asked.rawBytes().size() + " bytes";
+            case PrivvalRequest.PubKey _ -> "public key";
+            case PrivvalRequest.Ping _ -> "ping";
+            case PrivvalRequest.RawBytes _ -> "raw bytes";
+        };
     }
 
     private static String prefix(BlockId block) {

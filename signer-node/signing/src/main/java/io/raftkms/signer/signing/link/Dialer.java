@@ -110,10 +110,13 @@ public final class Dialer {
                         channel.pipeline().addLast(requests.codec()).addLast(requests);
                     }
                 });
-        if (settings.address() instanceof ValidatorAddress.Unix unix) {
-            return connect(bootstrap, transport.unix(bootstrap, unix.path()));
-        }
-        ValidatorAddress.Tcp tcp = (ValidatorAddress.Tcp) settings.address();
+        return switch (settings.address()) {
+            case ValidatorAddress.Unix unix -> connect(bootstrap, transport.unix(bootstrap, unix.path()));
+            case ValidatorAddress.Tcp tcp -> dialTcp(loop, bootstrap, tcp);
+        };
+    }
+
+    private CompletableFuture<Channel> dialTcp(EventLoop loop, Bootstrap bootstrap, ValidatorAddress.Tcp tcp) {
         transport.commonTcp(bootstrap);
         if (literal.isPresent()) {
             return connect(bootstrap, new InetSocketAddress(next(List.of(literal.get())), tcp.port()));

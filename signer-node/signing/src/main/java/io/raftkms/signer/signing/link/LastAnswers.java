@@ -112,8 +112,11 @@ public record LastAnswers(
             Optional<Reason> why,
             Duration took,
             Instant now) {
-        boolean unimportant = request instanceof PrivvalRequest.Ping
-                || (request instanceof PrivvalRequest.PubKey && outcome == RequestOutcome.SILENT);
+        boolean unimportant = switch (request) {
+            case PrivvalRequest.Ping _ -> true;
+            case PrivvalRequest.PubKey _ -> outcome == RequestOutcome.SILENT;
+            case PrivvalRequest.Sign _, PrivvalRequest.SignRawBytes _, PrivvalRequest.RawBytes _ -> false;
+        };
         if (unimportant) {
             return this;
         }
@@ -131,17 +134,18 @@ public record LastAnswers(
     }
 
     private LastAnswers signed(RequestKind kind, Duration took, Instant now) {
-        if (kind == RequestKind.RAW_BYTES) {
-            return new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits, network);
-        }
-        return new LastAnswers(
-                Optional.of(now),
-                took.compareTo(LATE) > 0 ? late + 1 : 0,
-                Optional.empty(),
-                kind == RequestKind.PROPOSAL ? Optional.empty() : proposal,
-                rawBytes,
-                Precommits.NONE,
-                network);
+        return switch (kind) {
+            case RAW_BYTES -> new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits, network);
+            case VOTE, PROPOSAL, PUBLIC_KEY ->
+                new LastAnswers(
+                        Optional.of(now),
+                        took.compareTo(LATE) > 0 ? late + 1 : 0,
+                        Optional.empty(),
+                        kind == RequestKind.PROPOSAL ? Optional.empty() : proposal,
+                        rawBytes,
+                        Precommits.NONE,
+                        network);
+        };
     }
 
     private LastAnswers failed(LinkId link, PrivvalRequest request, boolean refused, Reason why, Instant now) {
@@ -151,16 +155,18 @@ public record LastAnswers(
                         .map(id -> id.length() > RequestLimits.MAX_CHAIN_ID_CHARS ? PrintableText.quote(id) : id)
                 : Optional.empty();
         Failure failure = new Failure(now, refused, why, kind, 1, DecisionLog.position(request), otherChain);
-        if (kind == RequestKind.RAW_BYTES) {
-            return new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits, network);
-        }
-        return new LastAnswers(
-                signed,
-                late,
-                failure.after(last),
-                kind == RequestKind.PROPOSAL ? failure.after(proposal) : proposal,
-                rawBytes,
-                refused ? precommits.after(request) : precommits,
-                network);
+        return switch (kind) {
+            case RAW_BYTES ->
+                new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits, network);
+            case VOTE, PROPOSAL, PUBLIC_KEY ->
+                new LastAnswers(
+                        signed,
+                        late,
+                        failure.after(last),
+                        kind == RequestKind.PROPOSAL ? failure.after(proposal) : proposal,
+                        rawBytes,
+                        refused ? precommits.after(request) : precommits,
+                        network);
+        };
     }
 }

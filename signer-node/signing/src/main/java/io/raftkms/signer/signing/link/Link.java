@@ -462,7 +462,10 @@ final class Link implements ConnectionOwner {
     }
 
     private boolean leadershipAllows() {
-        return settings.mode() == LinkMode.LEADER ? watch.leading() : !awaitingLeader || watch.leaderHeard();
+        return switch (settings.mode()) {
+            case LEADER -> watch.leading();
+            case ALL -> !awaitingLeader || watch.leaderHeard();
+        };
     }
 
     private void cancelDial() {
@@ -538,7 +541,7 @@ final class Link implements ConnectionOwner {
                     LOG.info("[{}] the validator node now uses this process as its signer", settings.id());
                 }
                 case PARKED -> LOG.debug("[{}] parked, node id {}", settings.id(), peer);
-                default -> {}
+                case DIALING, HANDSHAKE, WAITING_FOR_LEADER, WAITING_FOR_KEY, CLOSED -> {}
             }
         }
 
@@ -564,7 +567,10 @@ final class Link implements ConnectionOwner {
                             "[{}] the validator node had no signer for {} ms although the cluster had a leader: {}",
                             settings.id(),
                             waited.toMillis(),
-                            settings.mode() == LinkMode.ALL ? EITHER_CAUSE : SILENT_HOST);
+                            switch (settings.mode()) {
+                                case ALL -> EITHER_CAUSE;
+                                case LEADER -> SILENT_HOST;
+                            });
                 }
             }
             justAdmitted = false;

@@ -51,10 +51,12 @@ public record LinkReasons(
         PUBLIC_KEY;
 
         static RequestKind of(PrivvalRequest request) {
-            if (request instanceof PrivvalRequest.Sign) {
-                return request instanceof PrivvalRequest.SignVote ? VOTE : PROPOSAL;
-            }
-            return request instanceof PrivvalRequest.PubKey ? PUBLIC_KEY : RAW_BYTES;
+            return switch (request) {
+                case PrivvalRequest.SignVote _ -> VOTE;
+                case PrivvalRequest.SignProposal _ -> PROPOSAL;
+                case PrivvalRequest.PubKey _ -> PUBLIC_KEY;
+                case PrivvalRequest.SignRawBytes _, PrivvalRequest.RawBytes _, PrivvalRequest.Ping _ -> RAW_BYTES;
+            };
         }
 
         /** As in JSON: {@code raw_bytes}. */

@@ -104,7 +104,10 @@ public final class RelayedRequests {
         long waited = Math.max(0, HoldLimits.HOLD.minus(deadline).toNanos());
         long receivedNanos = nanoTime.getAsLong() - waited;
         LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()), Optional.of(copy));
-        long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
+        long connection = switch (request) {
+            case SigningRequest signing -> signing.connection();
+            case LeaderRequest.RawBytesRequest _ -> 0;
+        };
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         outstanding.add(reply);
         CompletableFuture<Duration> relayWaited = reply.handle((sent, canceled) -> {
@@ -184,22 +187,15 @@ public final class RelayedRequests {
 
     /** @param awaited false if the relay already has its answer from another member, has given up, or has exited */
     private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
-        RequestOutcome outcome;
-        Optional<Reason> why;
-        if (!awaited && !(result instanceof Unanswered)) {
-            outcome = RequestOutcome.DROPPED;
-            why = Optional.of(ReasonCode.NOT_AWAITED.because("the relay"));
-        } else if (result instanceof Refused refused) {
-            outcome = RequestOutcome.REFUSED;
-            why = Optional.of(refused.reason());
-        } else if (result instanceof Unanswered unanswered) {
-            outcome = RequestOutcome.SILENT;
-            why = Optional.of(unanswered.reason());
-        } else {
-            outcome = RequestOutcome.SIGNED;
-            why = Optional.empty();
-        }
-        events.forEach(one -> one.answered(link, request, outcome, why, took));
+        record Ending(RequestOutcome outcome, Optional<Reason> why) {}
+        Ending ending = switch (result) {
+            case Signed _, Refused _ when !awaited ->
+                new Ending(RequestOutcome.DROPPED, Optional.of(ReasonCode.NOT_AWAITED.because("the relay")));
+            case Signed _ -> new Ending(RequestOutcome.SIGNED, Optional.empty());
+            case Refused refused -> new Ending(RequestOutcome.REFUSED, Optional.of(refused.reason()));
+            case Unanswered(Reason reason) -> new Ending(RequestOutcome.SILENT, Optional.of(reason));
+        };
+        events.forEach(one -> one.answered(link, request, ending.outcome(), ending.why(), took));
     }
 
     private static CompletableFuture<byte[]> reply(SignatureResult result) {

@@ -328,34 +328,46 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     private void answer(Outstanding asked) {
-        PrivvalRequest request = asked.request;
-        if (request instanceof PrivvalRequest.Ping) {
-            if (member.watch().leaderHeard()) {
-                byte[] pong = asked.message instanceof PrivvalRequest.Ping ? ReplyCodec.pong() : asked.reader.pong();
-                reply(asked, pong, RequestOutcome.PONG, Optional.empty());
-            } else {
-                reset(
-                        CloseReason.LACK_OF_LEADER,
-                        ReasonCode.NO_LEADER.because("is reachable, so the node's ping was" + " not answered"));
+        switch (asked.request) {
+            case PrivvalRequest.Ping _ -> answerPing(asked);
+            case PrivvalRequest.PubKey _ -> {
+                if (!turnDown(asked)) {
+                    answerPublicKey(asked);
+                }
             }
-            return;
-        }
-        Optional<Reason> refusal = refusal(asked);
-        if (refusal.isPresent()) {
-            // A mistyped chain id on one member must not cost votes that the others can sign.
-            if (settings.id().isForAnotherChain(request)
-                    && member.others().test(((PrivvalRequest.OfChain) request).chainId())) {
-                reset(CloseReason.CHAIN_OF_OTHERS, refusal.get());
-            } else {
-                refuse(asked, refusal.get());
+            case PrivvalRequest.Sign _, PrivvalRequest.SignRawBytes _, PrivvalRequest.RawBytes _ -> {
+                if (!turnDown(asked)) {
+                    answerWithKey(asked);
+                }
             }
-            return;
         }
-        if (request instanceof PrivvalRequest.PubKey) {
-            answerPublicKey(asked);
+    }
+
+    private void answerPing(Outstanding asked) {
+        if (member.watch().leaderHeard()) {
+            byte[] pong = asked.message instanceof PrivvalRequest.Ping ? ReplyCodec.pong() : asked.reader.pong();
+            reply(asked, pong, RequestOutcome.PONG, Optional.empty());
         } else {
-            answerWithKey(asked);
+            reset(
+                    CloseReason.LACK_OF_LEADER,
+                    ReasonCode.NO_LEADER.because("is reachable, so the node's ping was" + " not answered"));
         }
+    }
+
+    /** Ends a request that has a {@link #refusal}. Returns false for any other request. */
+    private boolean turnDown(Outstanding asked) {
+        Optional<Reason> refusal = refusal(asked);
+        if (refusal.isEmpty()) {
+            return false;
+        }
+        // A mistyped chain id on one member must not cost votes that the others can sign.
+        if (settings.id().isForAnotherChain(asked.request)
+                && member.others().test(((PrivvalRequest.OfChain) asked.request).chainId())) {
+            reset(CloseReason.CHAIN_OF_OTHERS, refusal.get());
+        } else {
+            refuse(asked, refusal.get());
+        }
+        return true;
     }
 
     private void answerPublicKey(Outstanding asked) {
@@ -399,31 +411,40 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         asked.key = key;
         if (key.isEmpty()) {
             reset(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
-        } else if (asked.request instanceof PrivvalRequest.PubKey) {
-            reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
-        } else if (asked.request instanceof PrivvalRequest.Sign sign
-                && !settings.network().fits(sign, key.get())) {
-            Reason why = Reason.wrongNetwork(settings.chainId(), Network.of(sign, key.get()), "this member");
-            refuse(asked, withRequest(why, sign));
-        } else {
-            sign(asked, key.get());
+            return;
+        }
+        switch (asked.request) {
+            case PrivvalRequest.PubKey _ ->
+                reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
+            case PrivvalRequest.Sign sign when !settings.network().fits(sign, key.get()) -> {
+                Reason why = Reason.wrongNetwork(settings.chainId(), Network.of(sign, key.get()), "this member");
+                refuse(asked, withRequest(why, sign));
+            }
+            case PrivvalRequest.Sign _,
+                    PrivvalRequest.SignRawBytes _,
+                    PrivvalRequest.RawBytes _,
+                    PrivvalRequest.Ping _ -> sign(asked, key.get());
         }
     }
 
     /** Returns the reason why this link refuses a request without consulting the cluster, if any. */
     private Optional<Reason> refusal(Outstanding asked) {
+        return switch (asked.request) {
+            case PrivvalRequest.PubKey named -> fault(named, asked.reader);
+            case PrivvalRequest.Sign named -> fault(named, asked.reader).map(why -> withRequest(why, named));
+            case PrivvalRequest.SignRawBytes named -> fault(named, asked.reader).map(why -> withRequest(why, named));
+            case PrivvalRequest.RawBytes _, PrivvalRequest.Ping _ -> Optional.of(unreadRawBytes());
+        };
+    }
+
+    private Reason unreadRawBytes() {
         Network network = settings.network();
-        if (!(asked.request instanceof PrivvalRequest.OfChain named)) {
-            return Optional.of(
-                    network.kinds().isEmpty()
-                            ? rawBytesOff(Network.ofChainId(settings.chainId())
-                                    .filter(known -> !known.kinds().isEmpty())
-                                    .orElseGet(Network::ofRawBytes))
-                            : ReasonCode.INVALID_REQUEST.because(
-                                    "these raw bytes are not in the format used by " + network.title() + " nodes"));
-        }
-        return fault(named, asked.reader)
-                .map(why -> named instanceof PrivvalRequest.PubKey ? why : withRequest(why, named));
+        return network.kinds().isEmpty()
+                ? rawBytesOff(Network.ofChainId(settings.chainId())
+                        .filter(known -> !known.kinds().isEmpty())
+                        .orElseGet(Network::ofRawBytes))
+                : ReasonCode.INVALID_REQUEST.because(
+                        "these raw bytes are not in the format used by " + network.title() + " nodes");
     }
 
     private Reason rawBytesOff(Network shown) {
@@ -447,12 +468,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         if (violation.isPresent()) {
             return violation.map(ReasonCode.INVALID_REQUEST::because);
         }
-        long height = 0;
-        if (request instanceof PrivvalRequest.SignVote vote) {
-            height = vote.vote().height();
-        } else if (request instanceof PrivvalRequest.SignProposal proposal) {
-            height = proposal.proposal().height();
-        }
+        long height = switch (request) {
+            case PrivvalRequest.SignVote vote -> vote.vote().height();
+            case PrivvalRequest.SignProposal proposal -> proposal.proposal().height();
+            case PrivvalRequest.PubKey _, PrivvalRequest.SignRawBytes _ -> 0;
+        };
         return settings.maxHeight().isPresent() && height > settings.maxHeight().getAsLong()
                 ? Optional.of(ReasonCode.ABOVE_MAX_HEIGHT.because(
                         height, settings.maxHeight().getAsLong()))
@@ -493,13 +513,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                         Optional.of(ReasonCode.NOT_AWAITED.because("the node")),
                         asked.age());
             }
-        } else if (result instanceof Signed signed) {
-            reply(asked, encode(asked, signed), RequestOutcome.SIGNED, Optional.empty());
-        } else if (result instanceof Refused refused) {
-            refuse(asked, refused.reason());
-        } else {
-            CloseReason why = member.watch().leaderHeard() ? CloseReason.SILENCE : CloseReason.LACK_OF_LEADER;
-            reset(why, ((Unanswered) result).reason());
+            return;
+        }
+        switch (result) {
+            case Signed signed -> reply(asked, encode(asked, signed), RequestOutcome.SIGNED, Optional.empty());
+            case Refused refused -> refuse(asked, refused.reason());
+            case Unanswered(Reason because) ->
+                reset(member.watch().leaderHeard() ? CloseReason.SILENCE : CloseReason.LACK_OF_LEADER, because);
         }
     }
 
@@ -509,36 +529,33 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     private static byte[] encode(Outstanding asked, Signed signed) {
-        if (asked.request instanceof PrivvalRequest.SignRawBytes raw) {
-            return asked.reader.reply(raw, signed.signature());
-        }
-        if (asked.request instanceof PrivvalRequest.SignProposal sign) {
-            return ReplyCodec.proposal(sign.proposal(), signed.signature(), signed.timestamp());
-        }
-        return ReplyCodec.vote(
-                ((PrivvalRequest.SignVote) asked.request).vote(),
-                asked.voter,
-                new PrivvalReply.SignedVote(
-                        signed.signature(),
-                        signed.timestamp(),
-                        signed.extensionSignature(),
-                        signed.secondExtensionSignature()));
+        return switch (asked.request) {
+            case PrivvalRequest.SignVote sign ->
+                ReplyCodec.vote(
+                        sign.vote(),
+                        asked.voter,
+                        new PrivvalReply.SignedVote(
+                                signed.signature(),
+                                signed.timestamp(),
+                                signed.extensionSignature(),
+                                signed.secondExtensionSignature()));
+            case PrivvalRequest.SignProposal sign ->
+                ReplyCodec.proposal(sign.proposal(), signed.signature(), signed.timestamp());
+            case PrivvalRequest.SignRawBytes raw -> asked.reader.reply(raw, signed.signature());
+            case PrivvalRequest.PubKey _, PrivvalRequest.RawBytes _, PrivvalRequest.Ping _ ->
+                throw new IllegalStateException("only votes, proposals and raw bytes can be signed");
+        };
     }
 
     private void refuse(Outstanding asked, Reason why) {
         String description = why.sentence() + WHERE_TO_LOOK;
-        byte[] body;
-        if (asked.request instanceof PrivvalRequest.SignVote) {
-            body = ReplyCodec.voteError(ERROR_CODE, description);
-        } else if (asked.request instanceof PrivvalRequest.SignProposal) {
-            body = ReplyCodec.proposalError(ERROR_CODE, description);
-        } else if (asked.request instanceof PrivvalRequest.PubKey) {
-            body = ReplyCodec.pubKeyError(description);
-        } else if (asked.request instanceof PrivvalRequest.SignRawBytes) {
-            body = asked.reader.refusal(ERROR_CODE, description);
-        } else {
-            body = ReplyCodec.rawBytesError(ERROR_CODE, description);
-        }
+        byte[] body = switch (asked.request) {
+            case PrivvalRequest.SignVote _ -> ReplyCodec.voteError(ERROR_CODE, description);
+            case PrivvalRequest.SignProposal _ -> ReplyCodec.proposalError(ERROR_CODE, description);
+            case PrivvalRequest.PubKey _ -> ReplyCodec.pubKeyError(description);
+            case PrivvalRequest.SignRawBytes _ -> asked.reader.refusal(ERROR_CODE, description);
+            case PrivvalRequest.RawBytes _, PrivvalRequest.Ping _ -> ReplyCodec.rawBytesError(ERROR_CODE, description);
+        };
         reply(asked, body, RequestOutcome.REFUSED, Optional.of(why));
     }
 
