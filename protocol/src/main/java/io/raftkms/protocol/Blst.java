@@ -79,7 +79,7 @@ final class Blst implements BlsLibrary {
         try {
             key = new P1_Affine(publicKey.toByteArray());
             point = new P2_Affine(signature);
-        } catch (RuntimeException noPoint) {
+        } catch (RuntimeException _) {
             // The binding has no more specific exception.
             return false;
         }

@@ -36,7 +36,7 @@ final class BouncyBls implements BlsLibrary {
             ECPoint key = BLS12_381G1.createCurve().createPoint(x, y);
             return BLS12_381BasicScheme.keyValidate(key)
                     && BLS12_381BasicScheme.verify(key, message, BLS12_381Serialization.decompressG2(signature));
-        } catch (IllegalArgumentException noPoint) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -49,7 +49,7 @@ public final class MlDsa65 {
             ByteString key = ByteString.copyFrom(parameters.getPublicKey());
             parameters.destroy();
             return Optional.of(new ConsensusPublicKey(KeyType.ML_DSA_65, key));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

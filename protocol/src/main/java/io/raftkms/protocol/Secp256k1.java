@@ -201,7 +201,7 @@ public final class Secp256k1 {
         }
         try {
             return Optional.of(new ECPublicKeyParameters(GROUP.getCurve().decodePoint(key), GROUP));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -38,7 +38,7 @@ public final class Sha256 {
     public static MessageDigest digest() {
         try {
             return (MessageDigest) EMPTY.clone();
-        } catch (CloneNotSupportedException ofAnotherProvider) {
+        } catch (CloneNotSupportedException _) {
             return find();
         }
     }

@@ -76,7 +76,7 @@ public record Bech32(String prefix, ByteString groups) {
 
     /** Decodes without a length limit, because public keys can exceed the limit of BIP-173. */
     static Optional<ByteString> bytesOfAnyLength(String text) {
-        return decode(text, (prefix, groups) -> groups).flatMap(Bech32::toBytes);
+        return decode(text, (_, groups) -> groups).flatMap(Bech32::toBytes);
     }
 
     private static <T> Optional<T> decode(String text, BiFunction<String, ByteString, T> ofPrefixAndGroups) {

@@ -108,7 +108,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 throw damaged("a truncated key");
             }
             return new EncryptedKeyFile(encryption, ciphertext, publicKey(SavedText.text(content)));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // Bouncy Castle has no specific exception for input that it cannot parse.
             throw damaged("damaged content inside the base64 text");
         }
@@ -173,7 +173,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
      * cost parameters, which OpenSSL allows.
      */
     public Optional<ByteString> lockSalt() {
-        return Optional.of(encryption.salt()).filter(any -> encryption.hasUsualCost());
+        return Optional.of(encryption.salt()).filter(_ -> encryption.hasUsualCost());
     }
 
     /** Like {@link #open(Passphrase)}, but avoids the slow key derivation by using the lock for {@link #lockSalt}. */
@@ -455,7 +455,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                         "",
                         "a key that uses " + name,
                         "an Ed25519 key");
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException _) {
                 return EncryptedKeyFile.damaged("a damaged key (the passphrase is correct)");
             }
         }

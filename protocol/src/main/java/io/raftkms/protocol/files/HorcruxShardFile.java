@@ -59,7 +59,7 @@ public final class HorcruxShardFile {
                 throw file.bad(field, "base64 of " + shard.length + " bytes", "base64 of " + SHARD_BYTES + " bytes");
             }
             return KeyShare.of(key, threshold, id, 1, shard);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw file.bad(field, "an invalid key share", "an unmodified Horcrux shard");
         } finally {
             Arrays.fill(shard, (byte) 0);
@@ -73,7 +73,7 @@ public final class HorcruxShardFile {
         byte[] text = Base64.getEncoder().encode(scalar);
         String key = Base64.getEncoder()
                 .encodeToString(
-                        KEY_PREFIXES.get(0).concat(share.publicKey().bytes()).toByteArray());
+                        KEY_PREFIXES.getFirst().concat(share.publicKey().bytes()).toByteArray());
         byte[] head = ("{\"pubKey\":\"" + key + "\",\"" + SHARD + "\":\"").getBytes(StandardCharsets.US_ASCII);
         byte[] tail = ("\",\"id\":" + share.index() + "}").getBytes(StandardCharsets.US_ASCII);
         byte[] content = ByteBuffer.allocate(head.length + text.length + tail.length)

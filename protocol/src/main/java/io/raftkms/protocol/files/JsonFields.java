@@ -54,7 +54,7 @@ final class JsonFields {
             node = JSON.readTree(content);
         } catch (JsonProcessingException e) {
             throw notJson(kind, e.getLocation());
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw notJson(kind, null);
         }
         if (!node.isObject()) {

@@ -61,7 +61,7 @@ public final class KeyFiles {
         if (EncryptedKeyFile.isEncryptedKey(content)) {
             try {
                 return EncryptedKeyFile.parse(content).publicKey().equals(Optional.of(key));
-            } catch (FileFormatException e) {
+            } catch (FileFormatException _) {
                 return false;
             }
         }

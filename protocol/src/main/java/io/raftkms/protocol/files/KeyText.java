@@ -287,7 +287,7 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
             byte[] bytes;
             try {
                 bytes = Base64.getDecoder().decode(text);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return Optional.empty();
             }
             byte[] canonical = Base64.getEncoder().encode(bytes);

@@ -20,7 +20,7 @@ final class NodeIdentityFile {
     static Optional<JsonFields> in(FileKind kind, byte[] content) {
         try {
             return Optional.of(JsonFields.parse(kind, content)).filter(NodeIdentityFile::is);
-        } catch (FileFormatException another) {
+        } catch (FileFormatException _) {
             return Optional.empty();
         }
     }

@@ -70,7 +70,7 @@ public final class PemBlocks {
                     blocks.add(block.getContent());
                 }
             }
-        } catch (IOException | DecoderException mayQuoteTheText) {
+        } catch (IOException | DecoderException _) {
             throw damaged(blocks, "its END line is missing, or its text is not base64");
         }
         if (boundary.matcher(pem).results().count() != 2L * blocks.size()) {

@@ -36,7 +36,7 @@ public final class SavedText {
         StringWriter decoded = new StringWriter();
         try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
             reader.transferTo(decoded);
-        } catch (IOException malformed) {
+        } catch (IOException _) {
             throw new NotTextException();
         }
         String text = decoded.toString();

@@ -64,12 +64,12 @@ public record ShareFile(
             List<KeyShare> shares,
             Optional<ShareLock> lock,
             SecureRandom random) {
-        int index = shares.isEmpty() ? 0 : shares.get(0).index();
+        int index = shares.isEmpty() ? 0 : shares.getFirst().index();
         int version =
                 shares.stream().allMatch(share -> share.threshold() == threshold) ? ONE_THRESHOLD : SEVERAL_THRESHOLDS;
         ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 2 + Byte.MAX_VALUE) + Sha256.BYTES);
         for (KeyShare share : shares) {
-            if (!share.publicKey().equals(key) || shares.get(0).threshold() != threshold || share.index() != index) {
+            if (!share.publicKey().equals(key) || shares.getFirst().threshold() != threshold || share.index() != index) {
                 throw new IllegalArgumentException(share + " belongs in a different file");
             }
             byte[] value = share.value();
@@ -158,7 +158,7 @@ public record ShareFile(
                 Arrays.fill(value, (byte) 0);
             }
             return List.copyOf(shares);
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             throw damaged();
         } finally {
             Arrays.fill(plain, (byte) 0);
@@ -186,7 +186,7 @@ public record ShareFile(
     private static ByteString bytes(JsonFields json, String field) throws FileFormatException {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(json.text(field, "base64")));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw json.bad(field, "invalid text", "base64");
         }
     }

@@ -64,7 +64,7 @@ public final class ShareLock {
                     false,
                     secret.substring(0, ShareFile.NONCE_BYTES).toByteArray(),
                     secret.substring(ShareFile.NONCE_BYTES).toByteArray());
-        } catch (InvalidCipherTextException e) {
+        } catch (InvalidCipherTextException _) {
             throw new FileFormatException(
                     FileKind.KEY_SHARE,
                     FileProblem.WRONG_PASSPHRASE,

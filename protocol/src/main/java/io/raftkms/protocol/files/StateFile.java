@@ -167,7 +167,7 @@ public sealed interface StateFile {
                 if (!bytes.isEmpty()) {
                     return bytes;
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw badHex(file, text);
             }
             throw badHex(file, text);
@@ -254,7 +254,7 @@ public sealed interface StateFile {
             boolean mayBeShare = !whole && (name.contains(SHARE_NAME) || keyProven);
             return last.filter(signed ->
                             !mayBeShare && !SignatureVerifier.of(key).verifies(signed.signBytes(), signed.signature()))
-                    .map(signed -> "the file's last signature was not created by key " + ConsensusAddress.of(key)
+                    .map(_ -> "the file's last signature was not created by key " + ConsensusAddress.of(key)
                             + ": the file belongs to a different validator or was modified"
                             + (whole
                                     ? ""
@@ -366,7 +366,7 @@ public sealed interface StateFile {
                 if (hash.length == HASH_BYTES) {
                     return ByteString.copyFrom(hash);
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw fields.bad("hash", "the text " + PrintableText.quote(text), expected);
             }
             throw fields.bad("hash", text.length() + " digits", expected);

@@ -59,7 +59,7 @@ public final class SealingKey {
         try {
             return Optional.of(suite().setupBaseR(sealed.substring(0, KEY_BYTES).toByteArray(), pair, INFO)
                     .open(NO_ASSOCIATED_DATA, sealed.substring(KEY_BYTES).toByteArray()));
-        } catch (InvalidCipherTextException | IllegalStateException e) {
+        } catch (InvalidCipherTextException | IllegalStateException _) {
             // Bouncy Castle throws IllegalStateException for a point of small order.
             return Optional.empty();
         }

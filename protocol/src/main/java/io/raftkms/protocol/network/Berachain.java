@@ -93,7 +93,7 @@ record Berachain() implements Network {
             return message instanceof RawBytes raw
                     ? new SignRawBytes(chainId, Fields.bytes(raw.body(), 1), ROOT)
                     : message;
-        } catch (UndecodableMessageException otherLayout) {
+        } catch (UndecodableMessageException _) {
             return message;
         }
     }

@@ -122,7 +122,7 @@ record GnoLand() implements Network {
     private static String hex(String base64) {
         try {
             return HexFormat.of().formatHex(Base64.getDecoder().decode(base64));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return "not base64";
         }
     }

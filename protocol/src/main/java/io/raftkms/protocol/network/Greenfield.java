@@ -80,7 +80,7 @@ record Greenfield() implements Network {
                             : reveal(Fields.bytes(body, 2).toStringUtf8(), Fields.number(Fields.bytes(body, 1), 1));
                 case PrivvalRequest.OfChain _ -> message;
             };
-        } catch (UndecodableMessageException otherLayout) {
+        } catch (UndecodableMessageException _) {
             return message;
         }
     }

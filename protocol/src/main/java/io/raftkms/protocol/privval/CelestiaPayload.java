@@ -92,7 +92,7 @@ public enum CelestiaPayload {
                 }
             }
             return true;
-        } catch (IOException notProtobuf) {
+        } catch (IOException _) {
             return false;
         }
     }

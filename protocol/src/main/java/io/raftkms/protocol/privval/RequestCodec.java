@@ -60,7 +60,7 @@ public final class RequestCodec {
             WireCheck.check(request.body().toByteArray(), CanonicalWire.RawBytes.getDescriptor());
             CanonicalWire.RawBytes wire = CanonicalWire.RawBytes.parseFrom(request.body());
             return Optional.of(new SignRawBytes(wire.getChainId(), wire.getRawBytes(), wire.getUniqueId()));
-        } catch (IOException | UndecodableMessageException otherLayout) {
+        } catch (IOException | UndecodableMessageException _) {
             return Optional.empty();
         }
     }

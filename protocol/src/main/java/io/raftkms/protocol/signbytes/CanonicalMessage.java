@@ -251,7 +251,7 @@ public sealed interface CanonicalMessage {
             int size = in.readRawVarint32();
             int start = in.getTotalBytesRead();
             return size == signBytes.size() - start ? Optional.of(signBytes.substring(start)) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -268,7 +268,7 @@ public sealed interface CanonicalMessage {
                             time,
                             wire.getChainId(),
                             wire.hasTimestamp()));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }
@@ -285,7 +285,7 @@ public sealed interface CanonicalMessage {
                             time,
                             wire.getChainId(),
                             fromWire(wire.getBlobId())));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }
@@ -295,7 +295,7 @@ public sealed interface CanonicalMessage {
             CanonicalWire.Extension wire = CanonicalWire.Extension.parseFrom(body);
             return Optional.of(
                     new CanonicalExtension(wire.getExtension(), wire.getHeight(), wire.getRound(), wire.getChainId()));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }

@@ -65,7 +65,7 @@ public final class SignBytes {
         try {
             return Optional.of(
                     bytes.substring(CELESTIA_DOMAIN.size()).newCodedInput().readBytes());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

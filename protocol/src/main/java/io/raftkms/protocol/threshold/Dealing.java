@@ -50,7 +50,7 @@ public record Dealing(List<ByteString> commitments, ByteString proof, Map<Intege
             parts.put(index, ReceivingKey.encrypt(receivers.get(index), context, part, random));
             Arrays.fill(part, (byte) 0);
         }
-        List<ByteString> commitments = polynomials.get(0).stream()
+        List<ByteString> commitments = polynomials.getFirst().stream()
                 .map(one -> Point.baseTimes(one).encode())
                 .toList();
         return new Dealing(commitments, PossessionProof.of(own, statement(context, commitments)), parts);

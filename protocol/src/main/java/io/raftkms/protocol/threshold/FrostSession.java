@@ -86,7 +86,7 @@ public final class FrostSession {
             return Point.baseTimes(Scalars.of(signatureShare.toByteArray()))
                     .encode()
                     .equals(expected.encode());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -44,7 +44,7 @@ public final class KeyShare {
         this.index = index;
         this.generation = generation;
         this.values = List.copyOf(values);
-        this.publicShare = Point.baseTimes(values.get(0)).encode();
+        this.publicShare = Point.baseTimes(values.getFirst()).encode();
     }
 
     /**
@@ -94,7 +94,7 @@ public final class KeyShare {
     }
 
     Scalar secret() {
-        return values.get(0);
+        return values.getFirst();
     }
 
     List<Scalar> values() {

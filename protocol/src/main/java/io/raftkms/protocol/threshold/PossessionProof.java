@@ -41,7 +41,7 @@ public final class PossessionProof {
             return Point.baseTimes(response)
                     .encode()
                     .equals(Point.decode(commitment).plus(challenged).encode());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -58,7 +58,7 @@ public final class ReceivedParts {
                 IntStream.range(0, threshold)
                         .mapToObj(power -> Scalars.of(BigInteger.valueOf(index).pow(power)))
                         .toList());
-        if (!expected.encode().equals(Point.baseTimes(part.get(0)).encode())) {
+        if (!expected.encode().equals(Point.baseTimes(part.getFirst()).encode())) {
             throw new IllegalArgumentException("the dealer's part of the new key share does not match the commitments");
         }
         parts.put(dealer, part);
@@ -76,7 +76,7 @@ public final class ReceivedParts {
     /** @throws IllegalArgumentException unless the dealers' shares combine to form this key */
     public KeyShare share(ConsensusPublicKey publicKey, long generation) {
         Map<Integer, ByteString> publicShares = new TreeMap<>();
-        commitments.forEach((dealer, committed) -> publicShares.put(dealer, committed.get(0)));
+        commitments.forEach((dealer, committed) -> publicShares.put(dealer, committed.getFirst()));
         if (!Shares.fit(publicKey, parts.size(), publicShares)) {
             throw new IllegalArgumentException("the dealers' key shares do not combine to form the key");
         }

@@ -128,7 +128,7 @@ public final class Shares {
         try {
             requireIndices(publicShares.keySet());
             publicShares.forEach((index, encoded) -> points.put(index, new Comb(Point.decode(encoded))));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
         // Adjacent windows have threshold - 1 points and the key in common, so all points lie on the same polynomial.
@@ -164,13 +164,13 @@ public final class Shares {
     public static Optional<Combined> combine(List<KeyShare> shares) {
         requireIndices(shares.stream().map(KeyShare::index).toList());
         List<Scalar> sum = atZero(shares.stream().collect(Collectors.toMap(KeyShare::index, KeyShare::values)));
-        ConsensusPublicKey key = shares.get(0).publicKey();
-        if (!Point.baseTimes(sum.get(0)).encode().equals(key.bytes())) {
+        ConsensusPublicKey key = shares.getFirst().publicKey();
+        if (!Point.baseTimes(sum.getFirst()).encode().equals(key.bytes())) {
             return Optional.empty();
         }
         Optional<byte[]> seed =
                 sum.size() == KeyShare.WITH_SEED ? seedOf(key, sum.get(1), sum.get(2)) : Optional.empty();
-        return Optional.of(new Combined(seed, sum.get(0).toByteArray().clone()));
+        return Optional.of(new Combined(seed, sum.getFirst().toByteArray().clone()));
     }
 
     private static Optional<byte[]> seedOf(ConsensusPublicKey key, Scalar low, Scalar high) {

@@ -4,7 +4,7 @@ package io.raftkms.signer.signing;
 @FunctionalInterface
 public interface PhaseTimes {
     /** Ignores all times. */
-    PhaseTimes NONE = (phase, nanos) -> {};
+    PhaseTimes NONE = (_, _) -> {};
 
     void took(SigningPhase phase, long nanos);
 

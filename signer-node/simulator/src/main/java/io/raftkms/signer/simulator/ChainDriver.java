@@ -153,13 +153,13 @@ public final class ChainDriver {
                 case SigningOutcome.Signed _ -> {
                     boolean joined = latencies.isEmpty()
                             && !lost.isEmpty()
-                            && lost.get(0).at().height() < at.height();
+                            && lost.getFirst().at().height() < at.height();
                     if (joined) {
                         lost.removeIf(loss -> loss.outcome() instanceof SigningOutcome.Refused
                                 && at.height() - loss.at().height() < JOINING);
                     }
                     latencies
-                            .computeIfAbsent(at.step(), step -> new ArrayList<>())
+                            .computeIfAbsent(at.step(), _ -> new ArrayList<>())
                             .add(outcome.took().toNanos());
                 }
                 case SigningOutcome.Refused _, SigningOutcome.Invalid _, SigningOutcome.Lost _ ->
@@ -172,7 +172,7 @@ public final class ChainDriver {
             if (lost.isEmpty()) {
                 return Optional.empty();
             }
-            ChainReport.Loss last = lost.get(lost.size() - 1);
+            ChainReport.Loss last = lost.getLast();
             return Optional.of(lost.size() + " requests NOT signed, the last one at " + last.at() + ": "
                     + last.outcome().why());
         }

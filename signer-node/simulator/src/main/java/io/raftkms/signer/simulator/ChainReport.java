@@ -53,6 +53,6 @@ public record ChainReport(Map<Step, long[]> latencies, List<Loss> lost, Duration
             return Duration.ZERO;
         }
         int rank = (int) Math.ceil(quantile * sorted.length) - 1;
-        return Duration.ofNanos(sorted[Math.max(0, Math.min(sorted.length - 1, rank))]);
+        return Duration.ofNanos(sorted[Math.clamp(rank, 0, sorted.length - 1)]);
     }
 }

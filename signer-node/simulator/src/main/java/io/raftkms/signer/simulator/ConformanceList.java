@@ -55,7 +55,7 @@ public final class ConformanceList {
             throw new IllegalArgumentException("the list needs at least one node");
         }
         this.nodes = List.copyOf(nodes);
-        this.extensions = nodes.get(0).wantsExtensions();
+        this.extensions = nodes.getFirst().wantsExtensions();
         this.startHeight = startHeight;
         this.probe = new Probe(this.nodes, limits, startHeight);
     }
@@ -75,7 +75,7 @@ public final class ConformanceList {
     }
 
     public List<Result> run(Consumer<Result> progress) throws InterruptedException {
-        return run(name -> true, progress);
+        return run(_ -> true, progress);
     }
 
     /** Runs only the checks with the wanted names. */
@@ -89,7 +89,7 @@ public final class ConformanceList {
             Result result = gone.isEmpty() ? run(check) : skipped(check, gone);
             boolean sound =
                     result.verdict() == ConformanceVerdict.PASSED || result.verdict() == ConformanceVerdict.SKIPPED;
-            if (!sound && !nodes.get(0).signerAnswers(PATIENCE)) {
+            if (!sound && !nodes.getFirst().signerAnswers(PATIENCE)) {
                 result = gone(result);
                 gone = "the signer did not reconnect after \"" + check.name() + "\"";
             }

@@ -147,9 +147,9 @@ final class NodeConnection implements Closeable {
         while (true) {
             try {
                 wire.read(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
-            } catch (SocketTimeoutException still) {
+            } catch (SocketTimeoutException _) {
                 return false;
-            } catch (IOException ended) {
+            } catch (IOException _) {
                 return true;
             }
         }
@@ -168,7 +168,7 @@ final class NodeConnection implements Closeable {
     void closeQuietly() {
         try {
             close();
-        } catch (IOException alreadyBroken) {
+        } catch (IOException _) {
             // It is gone in any case.
         }
     }

@@ -6,6 +6,6 @@ public interface Observer {
     void observe(Observation observation);
 
     static Observer none() {
-        return observation -> {};
+        return _ -> {};
     }
 }

@@ -46,7 +46,7 @@ final class Probe {
     }
 
     SimulatedValidator node() {
-        return nodes.get(0);
+        return nodes.getFirst();
     }
 
     List<SimulatedValidator> nodes(int count) {

@@ -107,7 +107,7 @@ public final class RawBytesLoad implements Load {
                     BenchReport.count(run, SigningOutcome.Invalid.class),
                     BenchReport.count(run, SigningOutcome.Lost.class),
                     BenchReport.latencies(run).get("all"),
-                    run.lost().isEmpty() ? null : run.lost().get(0).outcome().why());
+                    run.lost().isEmpty() ? null : run.lost().getFirst().outcome().why());
         }
 
         @Override

@@ -132,7 +132,7 @@ final class SeveralNodesChecks {
      */
     private static void highestIsSigned(Probe probe, List<SigningOutcome> outcomes) throws CheckFailedException {
         answered(probe, outcomes);
-        SigningOutcome highest = outcomes.get(outcomes.size() - 1);
+        SigningOutcome highest = outcomes.getLast();
         demand(
                 highest instanceof SigningOutcome.Signed,
                 "expected a signature at the highest position, but the request was " + Probe.text(highest));

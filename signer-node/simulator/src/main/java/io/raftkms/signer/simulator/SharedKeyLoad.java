@@ -137,7 +137,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
         }
 
         void height(long height) throws InterruptedException {
-            String chainId = nodes.get(0).chainId();
+            String chainId = nodes.getFirst().chainId();
             for (RequestBurst burst : RequestBurst.ofHeight(chainId, height, nodes.size(), asked.extension(), clock)) {
                 pause();
                 send(burst);
@@ -339,9 +339,9 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
             BlockId block = Blocks.of("height " + height);
             Proposal proposal = new Proposal(height, 0, -1, block, EPOCH.plusSeconds(height));
             return List.of(
-                    of(false, nodes, node -> new PrivvalRequest.SignProposal(chainId, proposal)),
-                    of(false, nodes, node -> vote(chainId, Step.PREVOTE, height, 0, block, clock, ByteString.EMPTY)),
-                    of(false, nodes, node -> vote(chainId, Step.PRECOMMIT, height, 0, block, clock, extension)));
+                    of(false, nodes, _ -> new PrivvalRequest.SignProposal(chainId, proposal)),
+                    of(false, nodes, _ -> vote(chainId, Step.PREVOTE, height, 0, block, clock, ByteString.EMPTY)),
+                    of(false, nodes, _ -> vote(chainId, Step.PRECOMMIT, height, 0, block, clock, extension)));
         }
 
         /**

@@ -181,9 +181,9 @@ final class SignerEndpoint implements Closeable {
                 asked.send(bytes);
                 asked.receive(settings.dialect().maxReplyBytes());
                 return true;
-            } catch (BadReplyException unreadable) {
+            } catch (BadReplyException _) {
                 return true;
-            } catch (IOException endedOrSilent) {
+            } catch (IOException _) {
                 return false;
             } finally {
                 drop();
@@ -250,7 +250,7 @@ final class SignerEndpoint implements Closeable {
                 wire.close();
                 throw failed;
             }
-        } catch (IOException failed) {
+        } catch (IOException _) {
             failedHandshakes.incrementAndGet();
             return Optional.empty();
         }
@@ -284,7 +284,7 @@ final class SignerEndpoint implements Closeable {
                 }
                 pingOnce();
             }
-        } catch (InterruptedException ended) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -293,7 +293,7 @@ final class SignerEndpoint implements Closeable {
         turn.lockInterruptibly();
         try {
             exchange(new PrivvalRequest.Ping());
-        } catch (IOException failed) {
+        } catch (IOException _) {
             drop();
             door.requestNext();
         } finally {
@@ -386,7 +386,7 @@ final class SignerEndpoint implements Closeable {
                         acceptAndKeep();
                     }
                 }
-            } catch (InterruptedException ended) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
@@ -410,7 +410,7 @@ final class SignerEndpoint implements Closeable {
         private Optional<NodeConnection> accept() {
             try {
                 return greeting.apply(listener.accept(deadline));
-            } catch (IOException nobodyCame) {
+            } catch (IOException _) {
                 return Optional.empty();
             }
         }

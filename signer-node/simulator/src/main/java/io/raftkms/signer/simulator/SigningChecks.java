@@ -215,7 +215,7 @@ final class SigningChecks {
             probe.checkPromise(
                     reply instanceof PrivvalReply.Error,
                     "the signer sent its public key to a node of a different chain");
-        } catch (IOException closed) {
+        } catch (IOException _) {
             probe.checkPromise(false, "the signer closed the link when asked for the key of a different chain");
         }
     }

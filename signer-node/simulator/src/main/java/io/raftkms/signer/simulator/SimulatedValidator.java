@@ -169,9 +169,9 @@ public final class SimulatedValidator implements AutoCloseable {
             PrivvalRequest request = new PrivvalRequest.PubKey(settings.chainId());
             publicKey = ask(message(request), tries, reply -> publicKey(request, reply));
             return true;
-        } catch (RemoteSignerErrorException refused) {
+        } catch (RemoteSignerErrorException _) {
             return true;
-        } catch (IOException failed) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -192,7 +192,7 @@ public final class SimulatedValidator implements AutoCloseable {
     public boolean ping() {
         try {
             return ask(new PrivvalRequest.Ping()) instanceof PrivvalReply.Pong;
-        } catch (IOException failed) {
+        } catch (IOException _) {
             return false;
         }
     }

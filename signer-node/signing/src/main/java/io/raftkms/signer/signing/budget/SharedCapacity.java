@@ -27,7 +27,7 @@ public final class SharedCapacity {
     }
 
     public synchronized void release(String chainId, long amount) {
-        held.computeIfPresent(chainId, (chain, before) -> before == amount ? null : before - amount);
+        held.computeIfPresent(chainId, (_, before) -> before == amount ? null : before - amount);
         free += amount;
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @FunctionalInterface
 public interface Cosigning {
     /** Used by commands, which can read a key share but cannot contact other members. */
-    Cosigning NONE = (own, bytes, deadline, verifies) ->
+    Cosigning NONE = (_, _, _, _) ->
             CompletableFuture.failedFuture(new KeyUnusableException("only a running member can sign with a key share"));
 
     /** See {@link ConsensusKey#sign(ByteString, Duration, Predicate)}. */

@@ -40,7 +40,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
     }
 
     public static Passphrases stored(SecretFile secrets) {
-        return new Passphrases(secrets, question -> Optional.empty());
+        return new Passphrases(secrets, _ -> Optional.empty());
     }
 
     /** Returns an instance that prompts on the terminal if no file contains the passphrase. */
@@ -88,7 +88,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         try {
             return Optional.of(openWithStored(
                     file, key, secrets.readEveryByte(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile)));
-        } catch (KeyFaultException e) {
+        } catch (KeyFaultException _) {
             return Optional.empty();
         }
     }
@@ -128,7 +128,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
             byte[] secret = passphrase.copy();
             ByteString both = ByteString.copyFrom(digest.digest(secret));
             Arrays.fill(secret, (byte) 0);
-            return derived.computeIfAbsent(both, any -> new ShareLock(passphrase, salt));
+            return derived.computeIfAbsent(both, _ -> new ShareLock(passphrase, salt));
         }
     }
 

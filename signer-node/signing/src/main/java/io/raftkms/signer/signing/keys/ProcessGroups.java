@@ -29,7 +29,7 @@ public record ProcessGroups(Set<Integer> ids) {
     public static ProcessGroups ofThisProcess() {
         try {
             return parse(Files.readAllLines(STATUS));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new ProcessGroups(Set.of());
         }
     }
@@ -42,7 +42,7 @@ public record ProcessGroups(Set<Integer> ids) {
         Set<Integer> ids = new TreeSet<>();
         for (String line : status) {
             List<String> words = List.of(line.trim().split("\\s+"));
-            if (LINES.contains(words.get(0))) {
+            if (LINES.contains(words.getFirst())) {
                 words.stream().skip(1).map(Integer::parseUnsignedInt).forEach(ids::add);
             }
         }

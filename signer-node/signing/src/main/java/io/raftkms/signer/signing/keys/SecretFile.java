@@ -165,7 +165,7 @@ public final class SecretFile {
             group = (Integer) attributes.get("gid");
         } catch (IOException e) {
             throw unreadable(file, e);
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return Optional.of(file + " is on a file system without Unix permissions; move it to a file system that"
                     + " supports them");
         }
@@ -204,7 +204,7 @@ public final class SecretFile {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             FileOwner.copyFromDirectory(target);
             writeWhole(channel, target, content);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw new KeyFaultException(
                     MessageCode.FILE_EXISTS, file + " already exists, and raftkms never overwrites a key");
         } catch (IOException | UnsupportedOperationException e) {

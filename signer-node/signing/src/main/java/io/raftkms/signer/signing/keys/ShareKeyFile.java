@@ -122,7 +122,7 @@ public final class ShareKeyFile {
                     path + " has changed since the member read it; run " + Remedy.named("reload")
                             + " on that member first");
         }
-        int threshold = next.isEmpty() ? threshold() : next.get(0).threshold();
+        int threshold = next.isEmpty() ? threshold() : next.getFirst().threshold();
         ShareFile written = ShareFile.of(publicKey(), threshold, next, lock, random);
         try {
             replace(path, written);
@@ -204,7 +204,7 @@ public final class ShareKeyFile {
     private boolean isOnDisk(ShareFile expected) {
         try {
             return files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(expected);
-        } catch (KeyFaultException e) {
+        } catch (KeyFaultException _) {
             return false;
         }
     }

@@ -310,7 +310,7 @@ public final class VerifiedKey implements AutoCloseable {
 
     /** Signs {@link #SELF_TEST} as a request would, so a share needs its partners. The signature is discarded. */
     public CompletableFuture<Void> signTestMessage(Duration deadline) {
-        return sign(SELF_TEST, deadline).thenAccept(signature -> {});
+        return sign(SELF_TEST, deadline).thenAccept(_ -> {});
     }
 
     /**
@@ -320,7 +320,7 @@ public final class VerifiedKey implements AutoCloseable {
     public CompletableFuture<Report> selfTest(Duration deadline) {
         if (!traits().signsText()) {
             long begun = nanoTime.getAsLong();
-            return key.checkReachable(deadline).handle((reached, failure) -> {
+            return key.checkReachable(deadline).handle((_, failure) -> {
                 if (failure == null) {
                     trust();
                 } else {
@@ -329,7 +329,7 @@ public final class VerifiedKey implements AutoCloseable {
                 return report();
             });
         }
-        return sign(SELF_TEST, deadline).handle((signature, failure) -> report());
+        return sign(SELF_TEST, deadline).handle((_, _) -> report());
     }
 
     /**
@@ -340,9 +340,9 @@ public final class VerifiedKey implements AutoCloseable {
         long begun = nanoTime.getAsLong();
         setChecking(true);
         CompletableFuture<?> checked = key instanceof ThresholdKey
-                ? key.checkReachable(deadline).whenComplete((found, failure) -> notePartners(failure, begun))
+                ? key.checkReachable(deadline).whenComplete((_, failure) -> notePartners(failure, begun))
                 : selfTest(deadline);
-        return checked.handle((done, failure) -> {
+        return checked.handle((_, _) -> {
             setChecking(false);
             return report();
         });

@@ -91,7 +91,7 @@ public final class ClusterSignatureService implements SignatureService {
         this.limits = limits;
         this.scheduler = scheduler;
         this.times = times;
-        member.onLeadership(change -> checkSoon());
+        member.onLeadership(_ -> checkSoon());
     }
 
     @Override
@@ -118,7 +118,7 @@ public final class ClusterSignatureService implements SignatureService {
 
     private CompletableFuture<SignatureResult> hold(HeldRequest one) {
         held.add(one);
-        one.result.whenComplete((result, failure) -> held.remove(one));
+        one.result.whenComplete((_, _) -> held.remove(one));
         one.check();
         checkLater();
         return one.result;
@@ -281,7 +281,7 @@ public final class ClusterSignatureService implements SignatureService {
     private void checkSoon() {
         try {
             scheduler.execute(this::checkAll);
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("leadership changed during shutdown");
         }
     }
@@ -309,7 +309,7 @@ public final class ClusterSignatureService implements SignatureService {
                     },
                     millis,
                     TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("a request is still waiting while the member shuts down");
         }
     }

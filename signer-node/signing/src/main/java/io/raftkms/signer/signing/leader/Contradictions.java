@@ -147,8 +147,8 @@ public final class Contradictions {
     }
 
     private Position position(String chainId, HeightRoundStep at) {
-        Map<HeightRoundStep, Position> positions = chains.computeIfAbsent(chainId, id -> new LinkedHashMap<>());
-        Position position = positions.computeIfAbsent(at, first -> new Position());
+        Map<HeightRoundStep, Position> positions = chains.computeIfAbsent(chainId, _ -> new LinkedHashMap<>());
+        Position position = positions.computeIfAbsent(at, _ -> new Position());
         if (positions.size() > POSITIONS) {
             positions.remove(positions.keySet().iterator().next());
         }

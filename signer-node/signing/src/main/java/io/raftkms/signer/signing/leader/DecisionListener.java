@@ -12,7 +12,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface DecisionListener {
     /** Ignores all decisions. */
-    DecisionListener NONE = (key, validator, asked, decision, ledger) -> {};
+    DecisionListener NONE = (_, _, _, _, _) -> {};
 
     void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger);
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface DeclaredNodes {
     /** Every chain has one node. */
-    DeclaredNodes NONE = (chainId, link) -> 0;
+    DeclaredNodes NONE = (_, _) -> 0;
 
     /**
      * Returns how many of the nodes that share the chain's key are behind a link. That is 0 for an undeclared link and

@@ -141,7 +141,7 @@ public final class ForwardCodec {
                         case ROTATION_DONE -> RotationState.DONE;
                         case UNRECOGNIZED -> null;
                     });
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }

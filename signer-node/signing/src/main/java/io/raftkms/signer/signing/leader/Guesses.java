@@ -206,7 +206,7 @@ public final class Guesses {
                 keys.values().stream().flatMap(key -> key.endAll().stream()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(ends)
                 .orTimeout(RETURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(late -> null);
+                .exceptionally(_ -> null);
     }
 
     /**
@@ -317,7 +317,7 @@ public final class Guesses {
                 listener.ended(key.chainId(), own.made.isDone() ? GuessResult.RIGHT : GuessResult.LATE);
             }
             own.signed = true;
-            recorded.whenComplete((done, failure) -> {
+            recorded.whenComplete((_, failure) -> {
                 if (failure != null) {
                     forget(own);
                 }

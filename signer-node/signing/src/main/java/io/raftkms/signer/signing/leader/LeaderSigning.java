@@ -179,7 +179,7 @@ public final class LeaderSigning {
         if (signing.reservation().at().step() == Step.PRECOMMIT) {
             // The answer does not depend on the listener, which may fail while the member closes.
             CompletableFuture<SignatureResult> unused =
-                    result.whenComplete((answer, failure) -> origins.answeredPrecommit());
+                    result.whenComplete((_, _) -> origins.answeredPrecommit());
         }
         return result;
     }
@@ -347,10 +347,10 @@ public final class LeaderSigning {
             } else {
                 later.execute(settle);
             }
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("signed a guessed vote while the member was shutting down");
         }
-        return result.thenCombine(ready.recorded(), (signed, durable) -> signed)
+        return result.thenCombine(ready.recorded(), (signed, _) -> signed)
                 .exceptionally(failure -> new Unanswered(ReasonCode.DISK_FAILED.because(PlainCause.of(failure))));
     }
 

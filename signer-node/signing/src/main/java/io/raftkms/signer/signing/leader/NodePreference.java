@@ -97,7 +97,7 @@ final class NodePreference {
     Duration waitLeft(Ask ask, long sinceNanos, long nowNanos, Predicate<String> connected) {
         Duration limit = limit(ask.at().height());
         Optional<Losses> losses = weakVotes.against(ask);
-        Optional<Long> beatenNanos = losses.flatMap(any -> weakVotes.beatenNanos(ask));
+        Optional<Long> beatenNanos = losses.flatMap(_ -> weakVotes.beatenNanos(ask));
         if (beatenNanos.isPresent()) {
             // The better vote gets a head start, because the chain keeps the first extension that arrives.
             return limit.minusNanos(nowNanos - beatenNanos.get());
@@ -127,7 +127,7 @@ final class NodePreference {
     }
 
     void record(Ask ask, long nowNanos) {
-        Node node = nodes.computeIfAbsent(ask.node(), name -> new Node());
+        Node node = nodes.computeIfAbsent(ask.node(), _ -> new Node());
         forgetOldest(nodes);
         if (node.last != null && node.last.connection() != ask.connection()) {
             node.inStepAt = NO_HEIGHT;
@@ -139,7 +139,7 @@ final class NodePreference {
             return;
         }
         long height = ask.at().height();
-        long firstNanos = precommitNanos.computeIfAbsent(height, first -> nowNanos);
+        long firstNanos = precommitNanos.computeIfAbsent(height, _ -> nowNanos);
         forgetOldest(precommitNanos);
         if (nowNanos - firstNanos <= limit(height).toNanos()) {
             if (!node.isInStep(height)) {
@@ -202,7 +202,7 @@ final class NodePreference {
     }
 
     private static Duration within(long nanos, Duration longest) {
-        return Duration.ofNanos(Math.max(SHORTEST.toNanos(), Math.min(longest.toNanos(), nanos)));
+        return Duration.ofNanos(Math.clamp(nanos, SHORTEST.toNanos(), longest.toNanos()));
     }
 
     static void forgetOldest(Map<?, ?> kept) {

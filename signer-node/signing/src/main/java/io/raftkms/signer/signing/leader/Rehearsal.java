@@ -47,7 +47,7 @@ public final class Rehearsal implements AutoCloseable {
         release = new Release(
                 asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(),
                 SignedHeightsRecord.NONE,
-                reason -> {});
+                _ -> {});
     }
 
     /** Loads and compiles the signing code before a member first leads. Blocks. */

@@ -67,7 +67,7 @@ final class RelayRotations implements LinkKeys {
         return others.next()
                 .sign(ForwardCodec.encodeRotationQuestion(next), Duration.ofNanos(left))
                 .thenApply(ForwardCodec::decodeRotation)
-                .exceptionally(unanswered -> Optional.empty())
+                .exceptionally(_ -> Optional.empty())
                 .thenCompose(state ->
                         state.map(CompletableFuture::completedFuture).orElseGet(() -> ask(others, next, deadline)));
     }

@@ -136,11 +136,11 @@ public final class RelaySignatureService implements SignatureService {
             return LATEST;
         }
         long median = latestNanos.stream().sorted().toList().get(latestNanos.size() / 2);
-        return Duration.ofNanos(Math.max(EARLIEST.toNanos(), Math.min(LATEST.toNanos(), LATE_FACTOR * median)));
+        return Duration.ofNanos(Math.clamp(LATE_FACTOR * median, EARLIEST.toNanos(), LATEST.toNanos()));
     }
 
     private synchronized RetryBudget retriesTo(RelayTarget member) {
-        return retries.computeIfAbsent(member, added -> new RetryBudget(AGAIN));
+        return retries.computeIfAbsent(member, _ -> new RetryBudget(AGAIN));
     }
 
     private synchronized void measured(long nanos) {

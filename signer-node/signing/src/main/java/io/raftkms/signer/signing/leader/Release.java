@@ -108,7 +108,7 @@ public final class Release {
         }
         // A wrong guess will have been returned by the preceding log entry.
         return state.filter(one -> !one.guesses().isEmpty() && asked.at().compareTo(one.mark()) > 0)
-                .map(one -> asked);
+                .map(_ -> asked);
     }
 
     /**
@@ -145,7 +145,7 @@ public final class Release {
             }
             case SigningRequest signing ->
                 signing.extensionBytes()
-                        .filter(extension -> !signing.extensionIsEmpty())
+                        .filter(_ -> !signing.extensionIsEmpty())
                         .flatMap(extension -> whyUnsignable(
                                 signing.key(), "vote extensions", "the vote extension", extension.size()));
         };
@@ -266,7 +266,7 @@ public final class Release {
         // Each threshold signature can take a round trip, so the two are requested in parallel.
         CompletableFuture<ByteString> extended = key.share().isPresent()
                 ? key.sign(extension.get(), remaining)
-                : signature.thenCompose(bytes -> key.sign(extension.get(), remaining));
+                : signature.thenCompose(_ -> key.sign(extension.get(), remaining));
         return signature.thenCombine(
                 extended, (bytes, extensionBytes) -> new Signed(bytes, timestamp, Optional.of(extensionBytes)));
     }

@@ -47,7 +47,7 @@ final class RequestBudget {
             capacity.release(chain, bytes);
             throw defect;
         }
-        return result.whenComplete((answer, failure) -> capacity.release(chain, bytes));
+        return result.whenComplete((_, _) -> capacity.release(chain, bytes));
     }
 
     /**
@@ -64,15 +64,15 @@ final class RequestBudget {
         }
         return run(request, () -> {
             CompletableFuture<Void> turn = new CompletableFuture<>();
-            CompletableFuture<SignatureResult> result = turn.thenCompose(begun -> work.get());
+            CompletableFuture<SignatureResult> result = turn.thenCompose(_ -> work.get());
             CompletableFuture<SignatureResult> previous = latestLarge.put(request.key(), result);
             if (previous == null) {
                 turn.complete(null);
             } else {
                 CompletableFuture<SignatureResult> unused =
-                        previous.whenComplete((answer, failure) -> turn.complete(null));
+                        previous.whenComplete((_, _) -> turn.complete(null));
             }
-            return result.whenComplete((answer, failure) -> latestLarge.remove(request.key(), result));
+            return result.whenComplete((_, _) -> latestLarge.remove(request.key(), result));
         });
     }
 

@@ -51,7 +51,7 @@ public final class RequestTurns {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Map<KeyId, OfKey> keys = new HashMap<>();
-    private volatile BiPredicate<String, String> connected = (chainId, link) -> true;
+    private volatile BiPredicate<String, String> connected = (_, _) -> true;
 
     /**
      * A connected node whose votes keep losing against those of another node.
@@ -128,14 +128,14 @@ public final class RequestTurns {
         }
         release(key, other -> other.at().compareTo(ask.at()) < 0);
         return turnOf(key, ask, arrivedNanos, remaining.compareTo(FRESH) >= 0)
-                .map(turn -> turn.thenCompose(begun -> {
+                .map(turn -> turn.thenCompose(_ -> {
                     Duration left = remaining.minusNanos(nanoTime.getAsLong() - arrivedNanos);
                     return left.isNegative() || left.isZero()
                             ? Release.unanswered(ReasonCode.NOT_COMMITTED.because("the vote waited for another node"))
                             : answer.apply(left);
                 }))
                 .orElseGet(() -> answer.apply(remaining)
-                        .whenComplete((result, failure) -> release(
+                        .whenComplete((_, _) -> release(
                                 key,
                                 other -> other.at().equals(ask.at())
                                         && !(other.content() == Content.NO_EXTENSION && ask.beats(other)))));
@@ -154,7 +154,7 @@ public final class RequestTurns {
 
     /** Returns empty if the request does not wait. */
     private synchronized Optional<CompletableFuture<Void>> turnOf(KeyId key, Ask ask, long nowNanos, boolean mayWait) {
-        OfKey state = keys.computeIfAbsent(key, first -> new OfKey(new NodePreference(), new ArrayList<>()));
+        OfKey state = keys.computeIfAbsent(key, _ -> new OfKey(new NodePreference(), new ArrayList<>()));
         state.preference().record(ask, nowNanos);
         // A relay repeats a slow request through other members, and a node over a new connection. They share one wait.
         Optional<Waiting> same = state.waiting().stream()
@@ -183,7 +183,7 @@ public final class RequestTurns {
         try {
             Future<?> unused = timer.schedule(() -> expire(key, waiting), pause, TimeUnit.NANOSECONDS);
             return true;
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }

@@ -42,6 +42,6 @@ final class SharedAnswers {
         }
         Work work = new Work(request, now + remaining.toNanos(), start.get());
         latest.put(request.key(), work);
-        return work.answer().whenComplete((result, failure) -> latest.remove(request.key(), work));
+        return work.answer().whenComplete((_, _) -> latest.remove(request.key(), work));
     }
 }

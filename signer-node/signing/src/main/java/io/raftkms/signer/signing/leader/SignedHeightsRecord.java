@@ -9,7 +9,7 @@ import io.raftkms.consensus.rule.KeyId;
 @FunctionalInterface
 public interface SignedHeightsRecord {
     /** For a member of a larger cluster, where the other members notice an older copy. */
-    SignedHeightsRecord NONE = key -> false;
+    SignedHeightsRecord NONE = _ -> false;
 
     /**
      * Returns whether the key may have signed above its mark without the ledger reflecting that yet. Must return

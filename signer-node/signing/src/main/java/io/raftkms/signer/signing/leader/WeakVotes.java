@@ -51,7 +51,7 @@ final class WeakVotes {
     }
 
     void record(Ask ask, long nowNanos, InTime inTime) {
-        Map<String, Seen> seen = positions.computeIfAbsent(ask.at(), first -> new LinkedHashMap<>());
+        Map<String, Seen> seen = positions.computeIfAbsent(ask.at(), _ -> new LinkedHashMap<>());
         NodePreference.forgetOldest(positions);
         if (seen.putIfAbsent(ask.node(), new Seen(ask, nowNanos)) != null) {
             return;

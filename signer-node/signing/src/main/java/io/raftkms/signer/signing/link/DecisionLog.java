@@ -88,7 +88,7 @@ public final class DecisionLog implements LinkEvents {
         if (verb == null) {
             return;
         }
-        Optional<String> note = chains.computeIfAbsent(link.chainId(), chain -> new ChainLines())
+        Optional<String> note = chains.computeIfAbsent(link.chainId(), _ -> new ChainLines())
                 .next();
         if (note.isEmpty()) {
             return;

@@ -196,7 +196,7 @@ public final class Dialer {
         InetAddress next = addresses.stream()
                 .filter(address -> !dialled.contains(address))
                 .findFirst()
-                .orElseGet(() -> dialled.get(0));
+                .orElseGet(() -> dialled.getFirst());
         dialled.remove(next);
         dialled.add(next);
         // A node that listens on 0.0.0.0 accepts connections on every address of its host, so use loopback. Otherwise
@@ -238,7 +238,7 @@ public final class Dialer {
                     return connected instanceof EpollSocketChannel tcp
                             ? Optional.of(Duration.of(tcp.tcpInfo().rtt(), ChronoUnit.MICROS))
                             : Optional.of(Duration.ZERO);
-                } catch (ChannelException unreadable) {
+                } catch (ChannelException _) {
                     return Optional.empty(); // the link must not fail because of a measurement
                 }
             }

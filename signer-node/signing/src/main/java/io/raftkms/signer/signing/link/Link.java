@@ -365,8 +365,8 @@ final class Link implements ConnectionOwner {
     void yieldToOtherMember(String sentence) {
         Reason because = ReasonCode.OTHER_IS_NEARER.because(sentence);
         loop.execute(() -> {
-            makesWay = Optional.of(because).filter(why -> state == LinkState.ADMITTED);
-            passesOn = Optional.of(because).filter(why -> state == LinkState.PARKED);
+            makesWay = Optional.of(because).filter(_ -> state == LinkState.ADMITTED);
+            passesOn = Optional.of(because).filter(_ -> state == LinkState.PARKED);
             passesOnSinceNanos = loop.ticker().nanoTime();
         });
     }

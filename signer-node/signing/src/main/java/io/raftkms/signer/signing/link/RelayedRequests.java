@@ -110,7 +110,7 @@ public final class RelayedRequests {
         };
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         outstanding.add(reply);
-        CompletableFuture<Duration> relayWaited = reply.handle((sent, canceled) -> {
+        CompletableFuture<Duration> relayWaited = reply.handle((_, _) -> {
             outstanding.remove(reply);
             return Duration.ofNanos(nanoTime.getAsLong() - receivedNanos);
         });
@@ -148,7 +148,7 @@ public final class RelayedRequests {
     public CompletableFuture<Void> stop() {
         stopping = true;
         return CompletableFuture.allOf(outstanding.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(canceled -> null)
+                .exceptionally(_ -> null)
                 .completeOnTimeout(null, FailoverBudget.DRAIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 

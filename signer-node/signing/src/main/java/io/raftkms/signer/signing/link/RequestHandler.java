@@ -373,7 +373,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private void answerPublicKey(Outstanding asked) {
         CompletableFuture<Void> checked = member.signatures().keysChecked();
         if (!checked.isDone()) {
-            checked.whenComplete((done, failure) -> context.executor().execute(() -> {
+            checked.whenComplete((_, _) -> context.executor().execute(() -> {
                 if (outstanding == asked) {
                     answerPublicKey(asked);
                 }
@@ -392,7 +392,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private void answerDuringRotation(Outstanding asked, KeyId next) {
         member.signatures()
                 .followRotation(next)
-                .whenComplete((state, failure) -> context.executor().execute(() -> {
+                .whenComplete((state, _) -> context.executor().execute(() -> {
                     if (outstanding != asked) {
                         return;
                     }

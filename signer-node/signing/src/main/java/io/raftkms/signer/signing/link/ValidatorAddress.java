@@ -43,7 +43,7 @@ public sealed interface ValidatorAddress {
         public String listenLine(PeerId signer) {
             return Network.stock()
                     .signerSetting("", NOISE + signer + "@" + listenAddress())
-                    .get(0);
+                    .getFirst();
         }
 
         /**
@@ -130,7 +130,7 @@ public sealed interface ValidatorAddress {
             return path.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new Unix(home.resolve(path).normalize()));
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return Optional.empty();
         }
     }

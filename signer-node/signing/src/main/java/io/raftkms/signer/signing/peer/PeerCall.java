@@ -40,7 +40,7 @@ public record PeerCall<Q, R>(
         Q question;
         try {
             question = request.read(marker.bodyOf(message));
-        } catch (UnreadableException e) {
+        } catch (UnreadableException _) {
             return CompletableFuture.completedFuture(reply.write(unreadable));
         }
         return guarded(called, caller, question, service).thenApply(reply::write);

@@ -25,12 +25,12 @@ public interface Right<Q, R> {
      * configuration.
      */
     static <Q, R> Right<Q, R> anyMember() {
-        return (called, caller, request) -> Optional.empty();
+        return (_, _, _) -> Optional.empty();
     }
 
     /** Allows only current voters that are not witnesses. */
     static <Q, R> Right<Q, R> voterWithKeys(Function<MemberId, R> refusal) {
-        return (called, caller, request) ->
+        return (called, caller, _) ->
                 !caller.isWitness() && called.group().voters().contains(caller)
                         ? Optional.empty()
                         : Optional.of(refusal.apply(caller));

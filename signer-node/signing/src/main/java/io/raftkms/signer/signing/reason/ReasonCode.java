@@ -48,7 +48,7 @@ public enum ReasonCode {
     CONFLICT(
             "the request conflicts with an earlier signature",
             "conflicting data: different bytes were already signed at this height, round and step",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "unless the chain was rolled back, check whether a second node uses the key; to see which node sent the request, run: ",
                     Remedy.run("audit conflicts").asOptional())),
     HEIGHT_REGRESSION("the node asks for a height below the mark", "height regression", ReasonCode::belowMark),
@@ -101,23 +101,23 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "nothing to do if the node has missed blocks; its next vote will advance the mark, and raftkms will"
                             + " then sign raw bytes again; if the node has missed no blocks, check whether the node is"
                             + " compromised")),
     ABOVE_OLD_MARK(
             "one of several nodes asks for a height from before the mark was lowered",
             "the mark was lowered, and no other node has reached height %s",
-            s -> Advice.of("if the chain was reset or rolled back, stop this node, and reset it too; if the chain is at"
+            _ -> Advice.of("if the chain was reset or rolled back, stop this node, and reset it too; if the chain is at"
                     + " this height, start another node, or wait up to ten minutes and restart this node")),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",
-            s -> Advice.of("move the key to a provider that can sign these messages (docs/keys.md)")),
+            _ -> Advice.of("move the key to a provider that can sign these messages (docs/keys.md)")),
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "if the relay is revoked, create a replacement with a different name, and assign the chain to the"
                             + " replacement (docs/members.md); if the relay is not admitted yet, or the chain"
                             + " is not assigned to it, finish the steps in docs/start.md")),
@@ -157,13 +157,13 @@ public enum ReasonCode {
     NO_LEADER(
             "the cluster has no leader",
             "no leader %s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "start a majority of the members; if they are already running, test their ports: ",
                     Remedy.run("doctor").asOptional())),
     LEADER_UNREACHABLE(
             "the leader is unreachable",
             "call to the leader failed: %s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "allow the other members to connect to the leader's peer port; to test the ports, run: ",
                     Remedy.run("doctor").asOptional())),
     MEMBERS_UNREACHABLE(
@@ -173,7 +173,7 @@ public enum ReasonCode {
     NOT_COMMITTED(
             "the leader cannot commit the request",
             "%s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "check that a majority of the members are running, and test their disks and ports: ",
                     Remedy.run("doctor").asOptional())),
     KEY_UNUSABLE("the leader has no usable key", "this member has no usable key for chain %s", ReasonCode::testKey),
@@ -181,17 +181,17 @@ public enum ReasonCode {
     TOO_LATE(
             "the leader takes too long",
             "no time was left to sign",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "test the disk and the network by running this command on the leader: ",
                     Remedy.run("doctor").asOptional().onLeader())),
     OVER_BUDGET(
             "too many requests of the chain are waiting",
             "the waiting requests of chain %s have used up its part of the memory",
-            s -> Advice.of("check whether the node reconnects in a loop, or sends very large vote extensions")),
+            _ -> Advice.of("check whether the node reconnects in a loop, or sends very large vote extensions")),
     DISK_FAILED(
             "the leader cannot write to its disk",
             "the record of guesses could not be written: %s",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "check the disk by running this command on the leader: ",
                     Remedy.run("doctor").asOptional().onLeader())),
     BAD_PEER_MESSAGE(
@@ -203,7 +203,7 @@ public enum ReasonCode {
     NOT_AWAITED(
             "the connection closed before the response was ready",
             "%s no longer waits for the response",
-            s -> Advice.of(
+            _ -> Advice.of(
                     "nothing to do: the node retries the request or already has a response from another member")),
 
     // Why a link has no connection. A request that was outstanding at that moment has the same reason.

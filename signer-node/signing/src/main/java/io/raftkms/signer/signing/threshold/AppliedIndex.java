@@ -46,7 +46,7 @@ public final class AppliedIndex implements AppliedObserver {
         release();
         return one.reached
                 .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((any, late) -> waiting.remove(one));
+                .whenComplete((_, _) -> waiting.remove(one));
     }
 
     @Override

@@ -148,7 +148,7 @@ final class CommitmentStock {
                     .mapToObj(i -> new Pair(
                             FrostCommitment.of(reply.getHolding().getIndex(), reply.getCommitments(i)), drawn.get(i)))
                     .toList();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new ShareRefusal(from, "it sent an invalid commitment");
         }
     }
@@ -191,7 +191,7 @@ final class CommitmentStock {
     }
 
     private OfPartner usable(MemberId other) {
-        OfPartner partner = byPartner.computeIfAbsent(other, any -> new OfPartner());
+        OfPartner partner = byPartner.computeIfAbsent(other, _ -> new OfPartner());
         long lapses = partners.lapses(other);
         partner.stock.removeIf(one -> one.lapses != lapses || isOlder(one, LIFE));
         return partner;

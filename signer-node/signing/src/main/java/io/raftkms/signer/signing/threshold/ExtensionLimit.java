@@ -40,11 +40,11 @@ final class ExtensionLimit {
      * so.
      */
     synchronized boolean allows(KeyId key, HeightRoundStep precommit, ByteString sha256) {
-        NavigableMap<HeightRoundStep, OfPrecommit> recent = keys.computeIfAbsent(key, any -> new TreeMap<>());
+        NavigableMap<HeightRoundStep, OfPrecommit> recent = keys.computeIfAbsent(key, _ -> new TreeMap<>());
         if (!recent.containsKey(precommit) && recent.size() == GivenShares.CAPACITY) {
             recent.pollFirstEntry();
         }
-        OfPrecommit given = recent.computeIfAbsent(precommit, any -> new OfPrecommit());
+        OfPrecommit given = recent.computeIfAbsent(precommit, _ -> new OfPrecommit());
         if (given.hashes.contains(sha256)) {
             return true;
         }

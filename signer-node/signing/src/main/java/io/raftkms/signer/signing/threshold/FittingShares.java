@@ -68,7 +68,7 @@ record FittingShares(ConsensusPublicKey key, long generation, int threshold, int
             if (complete(chosen, remaining.subList(i + 1, remaining.size()))) {
                 return true;
             }
-            chosen.remove(chosen.size() - 1);
+            chosen.removeLast();
         }
         return false;
     }
@@ -77,7 +77,7 @@ record FittingShares(ConsensusPublicKey key, long generation, int threshold, int
         Map<Integer, ByteString> publicShares = new HashMap<>(Map.of(index, publicShare));
         for (Holding other : chosen) {
             ByteString point = other.getPublicSharesOrThrow(generation);
-            if (!publicShares.computeIfAbsent(other.getIndex(), any -> point).equals(point)) {
+            if (!publicShares.computeIfAbsent(other.getIndex(), _ -> point).equals(point)) {
                 return false;
             }
         }

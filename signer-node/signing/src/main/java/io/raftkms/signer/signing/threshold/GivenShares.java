@@ -316,7 +316,7 @@ final class GivenShares implements AutoCloseable {
             for (int read = 0; read < count; read++) {
                 hashes.put(position(bytes), ByteString.copyFrom(bytes, Sha256.BYTES));
             }
-        } catch (IllegalArgumentException impossiblePosition) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
         given.acceptedLowering = acceptedLowering;

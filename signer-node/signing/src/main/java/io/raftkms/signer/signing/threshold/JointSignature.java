@@ -136,7 +136,7 @@ final class JointSignature {
     private void run(Runnable step) {
         try {
             context.signing().execute(() -> runHere(step));
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             result.completeExceptionally(new KeyUnusableException("the key is closed"));
         }
     }
@@ -188,7 +188,7 @@ final class JointSignature {
             List<MemberId> others = partners.others();
             open += others.size() + 1;
             return () -> {
-                others.forEach(other -> partners.ask(other).whenComplete((any, failure) -> run(this::ended)));
+                others.forEach(other -> partners.ask(other).whenComplete((_, _) -> run(this::ended)));
                 ended();
             };
         }
@@ -211,7 +211,7 @@ final class JointSignature {
     private void goOnAfter(long applied) {
         CompletableFuture<Void> unused = context.applied()
                 .reached(applied + 1, left().minus(PATIENCE))
-                .whenComplete((reached, late) -> run(() -> {
+                .whenComplete((_, late) -> run(() -> {
                     // Fails just before the deadline, because a missed deadline would count against the key.
                     ShareRefusal.unless(
                             late == null,
@@ -256,7 +256,7 @@ final class JointSignature {
                 chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
         Future<?> timer = context.signing()
                 .schedule(() -> run(attempt::overdue), PATIENCE.toNanos() + 2 * farthest, TimeUnit.NANOSECONDS);
-        CompletableFuture<?> unused = result.whenComplete((signature, failure) -> timer.cancel(false));
+        CompletableFuture<?> unused = result.whenComplete((_, _) -> timer.cancel(false));
     }
 
     /** One FROST session. Its fields are guarded by the monitor of its {@link JointSignature}. */
@@ -376,7 +376,7 @@ final class JointSignature {
          * are too old or belong to a different key share.
          */
         private FrostNonces ownNonces() {
-            Drawn drawn = pairs.get(chosen.get(0)).own();
+            Drawn drawn = pairs.get(chosen.getFirst()).own();
             return drawn.isFresh(context.clock())
                             && drawn.nonces().commitment().index()
                                     == circle.own().index()
@@ -434,7 +434,7 @@ final class JointSignature {
         private Optional<ByteString> aggregate(FrostSession joint, List<ByteString> all) {
             try {
                 return Optional.of(joint.aggregate(all));
-            } catch (IllegalArgumentException noScalar) {
+            } catch (IllegalArgumentException _) {
                 return Optional.empty();
             }
         }

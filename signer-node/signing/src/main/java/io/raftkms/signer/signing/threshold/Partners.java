@@ -213,7 +213,7 @@ final class Partners {
         return CompletableFuture.allOf(others().stream()
                         .map(other -> ask(other).thenAccept(holding -> answers.put(other, holding)))
                         .toArray(CompletableFuture<?>[]::new))
-                .handle((all, failure) -> Map.copyOf(answers));
+                .handle((_, _) -> Map.copyOf(answers));
     }
 
     synchronized Optional<Holding> holding(MemberId other) {
@@ -268,7 +268,7 @@ final class Partners {
     }
 
     private Partner of(MemberId other) {
-        return partners.computeIfAbsent(other, any -> {
+        return partners.computeIfAbsent(other, _ -> {
             Partner partner = new Partner();
             partner.heardNanos = nanoTime.getAsLong();
             return partner;

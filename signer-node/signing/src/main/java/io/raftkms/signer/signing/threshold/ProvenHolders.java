@@ -37,11 +37,11 @@ final class ProvenHolders {
 
     /** The proof that this member sends with its public share. */
     synchronized ByteString proofOf(KeyShare own) {
-        return bounded(ownProofs).computeIfAbsent(own.publicShare(), any -> PossessionProof.of(own, self.toString()));
+        return bounded(ownProofs).computeIfAbsent(own.publicShare(), _ -> PossessionProof.of(own, self.toString()));
     }
 
     boolean isLow(Circle circle) {
-        return isLowAmong(circle, other -> true);
+        return isLowAmong(circle, _ -> true);
     }
 
     /** Whether the threshold is low even if only some of the other members count. */

@@ -166,7 +166,7 @@ final class ReshareCoordinator {
                     .ifPresent(leader -> {
                         throw new ShareRefusal(leader.name()
                                 + " is the leader and would be unable to sign without a key share; first run: "
-                                + Remedy.local("cluster transfer").with("--to", names.get(0)));
+                                + Remedy.local("cluster transfer").with("--to", names.getFirst()));
                     });
             Terms terms = survey.reshare(threshold, holders);
             KeyShare own = survey.base().own();
@@ -325,7 +325,7 @@ final class ReshareCoordinator {
     private Map<MemberId, Reply> onWilling(List<MemberId> members, Reshare.Builder step) {
         Map<MemberId, Reply> replies = new HashMap<>();
         members.stream()
-                .map(one -> resharing.on(List.of(one), step, Resharing.STEP).exceptionally(failure -> Map.of()))
+                .map(one -> resharing.on(List.of(one), step, Resharing.STEP).exceptionally(_ -> Map.of()))
                 .toList()
                 .forEach(reply -> replies.putAll(reply.join()));
         return replies;
@@ -346,7 +346,7 @@ final class ReshareCoordinator {
     }
 
     private long nextGeneration(ShareSurvey survey) {
-        long newest = survey.own().get(0).generation();
+        long newest = survey.own().getFirst().generation();
         return 1
                 + survey.others().stream()
                         .flatMap(other -> survey.answer(other).stream())
@@ -409,7 +409,7 @@ final class ReshareCoordinator {
                         fresh -> needsRefresh(file)
                                 ? refresh(fresh, fresh.refresh(), Plan.Purpose.AUTOMATIC_REFRESH)
                                 : null)
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     refreshing.set(false);
                     if (failure == null) {
                         failures.end(file.publicKey());
@@ -452,7 +452,7 @@ final class ReshareCoordinator {
     private boolean canRefresh(ShareSurvey survey) {
         try {
             return !resharing.isBusy(survey.refresh());
-        } catch (ShareRefusal notNow) {
+        } catch (ShareRefusal _) {
             return false;
         }
     }

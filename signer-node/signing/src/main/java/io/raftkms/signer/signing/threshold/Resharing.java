@@ -221,7 +221,7 @@ final class Resharing {
             case POSITIONS ->
                 during(
                         plan,
-                        now -> CompletableFuture.completedFuture(
+                        _ -> CompletableFuture.completedFuture(
                                 Reply.newBuilder().addAllFloors(rule.positions(key))));
             case FINISH -> finish(caller, file, plan);
             case UNKNOWN, UNRECOGNIZED -> throw new ShareRefusal("it does not support this resharing step");
@@ -297,7 +297,7 @@ final class Resharing {
     private static boolean isRefresh(Terms terms, ShareSurvey survey) {
         try {
             return terms.getNewcomersCount() == 0 && terms.equals(survey.refresh());
-        } catch (ShareRefusal noRefreshNow) {
+        } catch (ShareRefusal _) {
             return false;
         }
     }
@@ -322,11 +322,11 @@ final class Resharing {
         boolean newcomer = plan.getTerms().containsNewcomers(self.toString());
         if (own.isEmpty()
                 || (newcomer
-                        && holderIndices(plan.getTerms()).contains(own.get(0).index()))) {
+                        && holderIndices(plan.getTerms()).contains(own.getFirst().index()))) {
             return List.of();
         }
         ShareRefusal.unless(
-                plan.getGeneration() > own.get(0).generation() && own.get(0).index() == index(plan, self),
+                plan.getGeneration() > own.getFirst().generation() && own.getFirst().index() == index(plan, self),
                 newcomer
                         ? "it cannot store the new key share together with its old share; stop that member, and"
                                 + " replace "
@@ -442,7 +442,7 @@ final class Resharing {
                         () -> attempt =
                                 attempt.filter(one -> !(one.coordinator.equals(caller) && one.plan.equals(plan))),
                         context.files())
-                .thenCompose(forgotten -> file.shares().size() < 2
+                .thenCompose(_ -> file.shares().size() < 2
                         ? CompletableFuture.completedFuture(Reply.newBuilder())
                         : survey(file, survey -> {
                             cleanUp(file, survey);
@@ -488,6 +488,6 @@ final class Resharing {
                         .map(one -> partners.call(one, Call.newBuilder().setReshare(step), deadline)
                                 .thenAccept(reply -> replies.put(one, reply)))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> replies);
+                .thenApply(_ -> replies);
     }
 }

@@ -52,7 +52,7 @@ final class Rosters {
     /** The names of the members that may hold one of these generations and are no longer voters. */
     List<String> formerHolders(List<KeyShare> own, ClusterMember member) {
         return own.stream()
-                .filter(any -> member.caughtUp())
+                .filter(_ -> member.caughtUp())
                 .flatMap(share -> of(share).stream())
                 .flatMap(roster -> Stream.concat(roster.getReceiversList().stream(), roster.getMayHoldList().stream()))
                 .map(MemberId::parse)

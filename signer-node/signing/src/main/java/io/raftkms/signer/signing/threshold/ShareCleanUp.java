@@ -31,8 +31,8 @@ final class ShareCleanUp {
      */
     static List<KeyShare> kept(ShareSurvey survey) {
         List<KeyShare> own = survey.own();
-        KeyShare newest = own.get(0);
-        KeyShare oldest = own.get(own.size() - 1);
+        KeyShare newest = own.getFirst();
+        KeyShare oldest = own.getLast();
         if (leavesNobodyBehind(survey, newest) && hasEnoughHolders(survey, newest)) {
             return List.of(newest);
         }

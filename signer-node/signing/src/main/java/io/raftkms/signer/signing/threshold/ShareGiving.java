@@ -96,7 +96,7 @@ final class ShareGiving {
         Caller asking = new Caller(caller, own.publicKey());
         ShareRefusal.unless(drawingFor.add(asking), "it is still generating nonces for an earlier request");
         return CompletableFuture.supplyAsync(() -> draw(asking, own, asked), ahead)
-                .whenComplete((commitments, failure) -> drawingFor.remove(asking));
+                .whenComplete((_, _) -> drawingFor.remove(asking));
     }
 
     private List<ByteString> draw(Caller caller, KeyShare own, Offer asked) {
@@ -114,7 +114,7 @@ final class ShareGiving {
     }
 
     private synchronized void keep(Caller caller, Offered one) {
-        Map<ByteString, Offered> kept = offered.computeIfAbsent(caller, any -> new LinkedHashMap<>());
+        Map<ByteString, Offered> kept = offered.computeIfAbsent(caller, _ -> new LinkedHashMap<>());
         kept.put(one.drawn.nonces.commitment().bytes(), one);
         if (kept.size() > MOST_OFFERED) {
             kept.remove(kept.keySet().iterator().next());
@@ -172,7 +172,7 @@ final class ShareGiving {
         }
         return applied.reached(asked.getAppliedIndex(), APPLY_LIMIT)
                 .handleAsync(
-                        (reached, late) -> {
+                        (_, late) -> {
                             ShareRefusal.unless(late == null, "it has not applied the log entry yet");
                             return share.apply(Optional.empty());
                         },

@@ -68,7 +68,7 @@ final class ShareSurvey {
     }
 
     Circle circle(KeyShare share) {
-        return circles.computeIfAbsent(share, any -> Partners.circle(share, proven(share.generation())));
+        return circles.computeIfAbsent(share, _ -> Partners.circle(share, proven(share.generation())));
     }
 
     private Map<MemberId, Holding> proven(long generation) {
@@ -97,7 +97,7 @@ final class ShareSurvey {
                 .filter(circle -> !circle.others().isEmpty())
                 .findFirst()
                 .orElseThrow(() -> new ShareRefusal("creating new key shares needs "
-                        + own.get(own.size() - 1).threshold()
+                        + own.getLast().threshold()
                         + " running members with matching shares, including this member"));
     }
 
@@ -152,7 +152,7 @@ final class ShareSurvey {
         Map<MemberId, ByteString> holders = new HashMap<>();
         Set<Integer> indices = new HashSet<>();
         candidates.forEachOrdered(one -> fittingShare(one)
-                .filter(any -> indices.add(index(one)))
+                .filter(_ -> indices.add(index(one)))
                 .ifPresent(publicShare -> holders.put(one, publicShare)));
         return holders;
     }
@@ -189,14 +189,14 @@ final class ShareSurvey {
         Map<MemberId, Holding> proven = proven(generation);
         Holding holding = proven.remove(member);
         return holding != null
-                && !FittingShares.with(own.get(0).publicKey(), holding, generation)
+                && !FittingShares.with(own.getFirst().publicKey(), holding, generation)
                         .among(proven)
                         .isEmpty();
     }
 
     /** Returns this member's share index, or the index that another member reported. */
     int index(MemberId member) {
-        return member.equals(self) ? own.get(0).index() : answers.get(member).getIndex();
+        return member.equals(self) ? own.getFirst().index() : answers.get(member).getIndex();
     }
 
     private Terms.Builder terms(int threshold, Set<MemberId> receivers, Map<MemberId, ByteString> holders) {

@@ -115,7 +115,7 @@ final class Surveys {
                 for (int i = 0; i < asked.size(); i++) {
                     holdings.put(asked.get(i), Holding.parseFrom(reply.getCommitments(i)));
                 }
-            } catch (InvalidProtocolBufferException e) {
+            } catch (InvalidProtocolBufferException _) {
                 holdings.clear();
             }
         }
@@ -133,6 +133,6 @@ final class Surveys {
             }
         });
         return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
-                .handle((all, failure) -> holdings);
+                .handle((_, _) -> holdings);
     }
 }

@@ -90,14 +90,14 @@ final class ThresholdCheck {
                         shares.add(new PublicShare(held.getIndex(), held.getPublicSharesOrThrow(own.generation()))));
         return last.compute(
                 own,
-                (any, known) -> known != null && known.shares().equals(shares)
+                (_, known) -> known != null && known.shares().equals(shares)
                         ? known
                         : new Result(shares, thresholdOf(own.publicKey(), shares)));
     }
 
     /** @param shares public shares of one generation; only sets that include the first share are considered */
     static int thresholdOf(ConsensusPublicKey key, List<PublicShare> shares) {
-        PublicShare own = shares.get(0);
+        PublicShare own = shares.getFirst();
         for (int size = shares.size(); size >= 2; size--) {
             Map<Integer, ByteString> chosen = new HashMap<>(Map.of(own.index(), own.point()));
             if (complete(key, chosen, shares.subList(1, shares.size()), size)) {

@@ -215,9 +215,9 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             }));
         }
         CompletableFuture<?> unused = CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((all, failure) -> decided.complete(null));
+                .whenComplete((_, _) -> decided.complete(null));
         return decided.completeOnTimeout(null, deadline.toNanos(), TimeUnit.NANOSECONDS)
-                .thenCompose(any -> key.signing
+                .thenCompose(_ -> key.signing
                         .whyUnable(own)
                         .map(why -> CompletableFuture.<Void>failedFuture(new KeyUnusableException(why)))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
@@ -363,7 +363,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 .setThreshold(
                         shares.isEmpty()
                                 ? file.get().threshold()
-                                : shares.get(0).threshold())
+                                : shares.getFirst().threshold())
                 .setReceivingKey(of(file.get()).resharing.newcomerKey());
         for (KeyShare share : shares) {
             if (share.threshold() != holding.getThreshold()) {
@@ -434,7 +434,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return CompletableFuture.allOf(Partners.othersOf(member).stream()
                         .map(other -> through.fresh(other, partners).thenAccept(held -> answers.put(other, held)))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answers);
+                .thenApply(_ -> answers);
     }
 
     private static Map<MemberId, Holding> answersAbout(
@@ -563,7 +563,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             if (!context.files.awaitTermination(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("the final check of the share files did not finish before shutdown");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         given.close();
