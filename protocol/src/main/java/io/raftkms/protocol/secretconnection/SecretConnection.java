@@ -9,28 +9,27 @@ import io.raftkms.protocol.secretconnection.KeyDerivation.SessionKeys;
 import io.raftkms.protocol.secretconnection.SecretConnectionException.Reason;
 import java.util.Arrays;
 
-/**
- * One end of a Secret Connection, as CometBFT uses it on {@code tcp://} addresses. Both ends run the same steps:
- *
- * <table>
- *   <caption>Steps of one end</caption>
- *   <tr><th>phase</th><th>left by</th><th>then</th></tr>
- *   <tr><td>NEW</td><td>{@link #open()}</td><td>our ephemeral key is sent unencrypted</td></tr>
- *   <tr><td>AWAITING_EPHEMERAL_KEY</td><td>the peer's ephemeral key</td><td>keys are derived; our identity and
- *       signature are sent as the first frame</td></tr>
- *   <tr><td>AWAITING_AUTH</td><td>the peer's identity and signature</td><td>{@link #peerId()} is known</td></tr>
- *   <tr><td>ESTABLISHED</td><td></td><td>{@link #seal} and plaintext</td></tr>
- *   <tr><td>CLOSED</td><td></td><td>every call fails; any failure in any phase leads here</td></tr>
- * </table>
- *
- * <p>Does no I/O itself: the caller transports the bytes, in chunks of any size, and enforces the deadlines. At most
- * one handshake message and one frame are buffered. The handshake only proves that the peer holds the key of
- * {@link #peerId()}; the caller must check that this is the expected peer. An unmodified CometBFT node creates a new
- * identity at every start.
- *
- * <p>Confined to one thread. Ephemeral key, X25519 secret and key material are wiped as soon as they are no longer
- * needed.
- */
+/// One end of a Secret Connection, as CometBFT uses it on `tcp://` addresses. Both ends run the same steps:
+///
+/// Steps of one end:
+///
+/// | phase                  | left by                  | then                                                         |
+/// |------------------------|--------------------------|--------------------------------------------------------------|
+/// | NEW                    | [#open()]                | our ephemeral key is sent unencrypted                        |
+/// | AWAITING_EPHEMERAL_KEY | the peer's ephemeral key | keys are derived; our identity and signature are sent as the |
+/// |                        |                          |   first frame                                                |
+/// | AWAITING_AUTH          | the peer's identity and  | [#peerId()] is known                                         |
+/// |                        |   signature              |                                                              |
+/// | ESTABLISHED            |                          | [#seal] and plaintext                                        |
+/// | CLOSED                 |                          | every call fails; any failure in any phase leads here        |
+///
+/// Does no I/O itself: the caller transports the bytes, in chunks of any size, and enforces the deadlines. At most one
+/// handshake message and one frame are buffered. The handshake only proves that the peer holds the key of [#peerId()];
+/// the caller must check that this is the expected peer. An unmodified CometBFT node creates a new identity at every
+/// start.
+///
+/// Confined to one thread. Ephemeral key, X25519 secret and key material are wiped as soon as they are no longer
+/// needed.
 public final class SecretConnection {
     /**
      * The longest handshake message accepted, in bytes. The two real messages have 34 and 102 bytes. CometBFT itself

@@ -19,27 +19,28 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/**
- * The wrapper through which members use a consensus key. A signature is released only after it has been verified
- * against the public key (promise S6). An invalid signature is worse than no signature, because it can reveal the
- * private key.
- *
- * <p>This class also tracks whether the key can sign and how long that condition has lasted, based on self-tests and on
- * every signature. Other classes decide how to react: they move leadership after one second of failure or after one
- * invalid signature, or keep the member out of elections. Thread-safe.
- *
- * <p>The self-test of a threshold key costs processor time on several members. Its regular {@link #check} therefore signs
- * nothing.
- *
- * <table>
- * <caption>The condition of a threshold key</caption>
- * <tr><td>too few partners with matching shares respond<td>unusable until a check or a signature succeeds
- * <tr><td>a request is refused or times out<td>unchanged, but it {@link #needsSignature needs a self-test}: the request may
- *     only be large, and members refuse some bytes by rule, such as an extension over the limit
- * <tr><td>a self-test is refused, or the key needs a self-test and it times out<td>unusable until a signature succeeds
- * <tr><td>a routine self-test times out<td>unchanged: the members may only be busy
- * </table>
- */
+/// The wrapper through which members use a consensus key. A signature is released only after it has been verified
+/// against the public key (promise S6). An invalid signature is worse than no signature, because it can reveal the
+/// private key.
+///
+/// This class also tracks whether the key can sign and how long that condition has lasted, based on self-tests and on
+/// every signature. Other classes decide how to react: they move leadership after one second of failure or after one
+/// invalid signature, or keep the member out of elections. Thread-safe.
+///
+/// The self-test of a threshold key costs processor time on several members. Its regular [#check] therefore signs
+/// nothing.
+///
+/// The condition of a threshold key:
+///
+/// | event                                         | condition                                                     |
+/// |-----------------------------------------------|---------------------------------------------------------------|
+/// | too few partners with matching shares respond | unusable until a check or a signature succeeds                |
+/// | a request is refused or times out             | unchanged, but it [needs a self-test][#needsSignature]: the   |
+/// |                                               |   request may only be large, and members refuse some bytes by |
+/// |                                               |   rule, such as an extension over the limit                   |
+/// | a self-test is refused, or the key needs a    | unusable until a signature succeeds                           |
+/// |   self-test and it times out                  |                                                               |
+/// | a routine self-test times out                 | unchanged: the members may only be busy                       |
 public final class VerifiedKey implements AutoCloseable {
     /**
      * The text that the self-test signs. Read as a length prefix, its first byte announces more bytes than follow. So

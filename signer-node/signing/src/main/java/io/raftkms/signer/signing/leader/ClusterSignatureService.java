@@ -124,17 +124,16 @@ public final class ClusterSignatureService implements SignatureService {
         return one.result;
     }
 
-    /**
-     * A request that is being held. It is sent to the leader, and sent again with the same bytes after every failed
-     * attempt and every leader change, until one of the following events ends it.
-     *
-     * <table>
-     *   <caption>Events that end a held request</caption>
-     *   <tr><td>any attempt was signed or refused; a committed decision stays valid</td><td>that answer</td></tr>
-     *   <tr><td>the hold time since receipt is over</td><td>{@link Unanswered}</td></tr>
-     *   <tr><td>there has been no contact with a leader for the leaderless limit</td><td>{@link Unanswered}</td></tr>
-     * </table>
-     */
+    /// A request that is being held. It is sent to the leader, and sent again with the same bytes after every failed
+    /// attempt and every leader change, until one of the following events ends it.
+    ///
+    /// Events that end a held request:
+    ///
+    /// | event                                                               | result       |
+    /// |---------------------------------------------------------------------|--------------|
+    /// | any attempt was signed or refused; a committed decision stays valid | that answer  |
+    /// | the hold time since receipt is over                                 | [Unanswered] |
+    /// | there has been no contact with a leader for the leaderless limit    | [Unanswered] |
     private final class HeldRequest {
         private final LeaderRequest request;
         private final long receivedNanos;

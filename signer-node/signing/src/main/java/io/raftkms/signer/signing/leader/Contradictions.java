@@ -10,28 +10,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Decides which conflicts are an alarm. Two declared nodes build different proposals and can vote differently, so a
- * conflict between them is normal. It has no influence on what is signed. Thread-safe.
- *
- * <table>
- *   <caption>A request was refused as a conflict; the first matching row applies</caption>
- *   <tr><td>the same link got the signature before the node restarted, and the request is a proposal<td>no alarm: a
- *       node that replays its WAL builds its proposal again, with a new time
- *   <tr><td>the same link got the signature before the node restarted, and the node began below the last signed
- *       height<td>no alarm: the node or the chain was rolled back
- *   <tr><td>the node is undeclared, or the chain's only node<td>alarm
- *   <tr><td>the same node got the signature for that position<td>alarm
- *   <tr><td>an undeclared node got the signature<td>alarm
- *   <tr><td>another declared node got the signature, or an earlier leader released it<td>no alarm
- * </table>
- *
- * <p>A node counts as restarted if its connection got no signature at that position or at a lower height. Two nodes
- * that run side by side under one link name therefore still raise the alarm.
- *
- * <p>A new leader does not know which node got an earlier signature. The member or relay that holds a link therefore
- * also checks whether its own node got that signature.
- */
+/// Decides which conflicts are an alarm. Two declared nodes build different proposals and can vote differently, so a
+/// conflict between them is normal. It has no influence on what is signed. Thread-safe.
+///
+/// A request was refused as a conflict; the first matching row applies:
+///
+/// | situation                                                  | result                                           |
+/// |------------------------------------------------------------|--------------------------------------------------|
+/// | the same link got the signature before the node restarted, | no alarm: a node that replays its WAL builds its |
+/// |   and the request is a proposal                            |   proposal again, with a new time                |
+/// | the same link got the signature before the node restarted, | no alarm: the node or the chain was rolled back  |
+/// |   and the node began below the last signed height          |                                                  |
+/// | the node is undeclared, or the chain's only node           | alarm                                            |
+/// | the same node got the signature for that position          | alarm                                            |
+/// | an undeclared node got the signature                       | alarm                                            |
+/// | another declared node got the signature, or an earlier     | no alarm                                         |
+/// |   leader released it                                       |                                                  |
+///
+/// A node counts as restarted if its connection got no signature at that position or at a lower height. Two nodes that
+/// run side by side under one link name therefore still raise the alarm.
+///
+/// A new leader does not know which node got an earlier signature. The member or relay that holds a link therefore also
+/// checks whether its own node got that signature.
 public final class Contradictions {
     /** Twice the number of reservations that the ledger keeps. Only a kept reservation can cause a conflict. */
     private static final int POSITIONS = 64;

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Decides when a relay may copy a late request to another member. That member passes the copy on to the same leader, so
- * copies make a busy leader slower still. As with gRPC's hedged calls (gRFC A6), successes pay for them. Thread-safe.
- *
- * <table>
- *   <caption>The first row that applies decides</caption>
- *   <tr><td>the members that have the request have fallen silent, for all chains<td>the copy is free, because they may
- *       be dead or frozen
- *   <tr><td>the budget has a copy left<td>the copy is charged. It may find a faster way to the leader
- *   <tr><td>otherwise<td>the request waits
- * </table>
- */
+/// Decides when a relay may copy a late request to another member. That member passes the copy on to the same leader,
+/// so copies make a busy leader slower still. As with gRPC's hedged calls (gRFC A6), successes pay for them.
+/// Thread-safe.
+///
+/// The first row that applies decides:
+///
+/// | situation                            | result                                                      |
+/// |--------------------------------------|-------------------------------------------------------------|
+/// | the members that have the request    | the copy is free, because they may be dead or frozen        |
+/// |   have fallen silent, for all chains |                                                             |
+/// | the budget has a copy left           | the copy is charged. It may find a faster way to the leader |
+/// | otherwise                            | the request waits                                           |
 @NullMarked
 final class CopyBudget {
     static final int SIGNATURES_PER_COPY = 20;

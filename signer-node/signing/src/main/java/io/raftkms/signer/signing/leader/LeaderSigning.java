@@ -39,46 +39,48 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The leader's part in creating a signature. A request comes from a link of this member ({@link #sign}) or from another
- * member ({@link #signForwarded}). A vote or proposal is decided on one of three paths, and {@link Release} then signs
- * the bytes of the decision. If several nodes share the key, the request may first wait in {@link RequestTurns}.
- *
- * <table>
- *   <caption>The three paths; the first matching row applies</caption>
- *   <tr><th>path<th>when<th>decided by
- *   <tr><td>{@link #signGuessed guessed}<td>this run has guessed the vote; only with {@code guess_votes} <td>the
- *       ledger, when the guess was committed; see {@link Guesses}
- *   <tr><td>{@link #signApplied applied}<td>the applied state already contains the decision and may be used
- *       ({@link #appliedStateCounts}) <td>the applied state, which either reuses a reservation or refuses the request
- *   <tr><td>{@link #signLogged logged}<td>in all other cases; this is the default path <td>{@code DoubleSignRule}, once
- *       a majority has the entry on disk; a reservation becomes the mark
- * </table>
- *
- * <table>
- *   <caption>Conditions in addition to the ledger's decision</caption>
- *   <tr><th>applies to<th>condition<th>checked in
- *   <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
- *       ledger <td>{@link Release#hasKey}, and again when the key signs
- *   <tr><td>every signature<td>the key's device can sign every part of the request <td>{@link Release#whyUnsignable}
- *   <tr><td>a vote or proposal<td>it has the format of the chain's network, and any second extension is on the
- *       network's allow-list <td>{@link #whyNotOfNetwork}
- *   <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power
- *       <td>{@link SigningConditions#mayGuess}
- *   <tr><td>a guess with a threshold key<td>T is at most (N + 1) / 2<td>{@link Release#allowsGuesses}
- *   <tr><td>confirming a mark<td>the request counts as evidence of the chain's current position
- *       <td>{@link SigningConditions#countsAsEvidence}
- *   <tr><td>raw bytes<td>the chain's network allows them, the ledger is current, the key is enrolled and neither sealed
- *       nor paused, and the bytes do not belong to a height far above the mark <td>{@link #signRawBytes}
- * </table>
- *
- * <p>{@link Guesses} is called only for keys for which guessing has been allowed at some point in this run. A guess
- * from another run or member needs no special handling here, because it is in the ledger and the rule takes it into
- * account.
- *
- * <p>If the leader fails after the commit, the next leader also has the reservation. It answers the repeated request on
- * the applied path, by signing the same bytes.
- */
+/// The leader's part in creating a signature. A request comes from a link of this member ([#sign]) or from another
+/// member ([#signForwarded]). A vote or proposal is decided on one of three paths, and [Release] then signs the bytes
+/// of the decision. If several nodes share the key, the request may first wait in [RequestTurns].
+///
+/// The three paths; the first matching row applies:
+///
+/// | path                    | when                              | decided by                                         |
+/// |-------------------------|-----------------------------------|----------------------------------------------------|
+/// | [guessed][#signGuessed] | this run has guessed the vote;    | the ledger, when the guess was committed; see      |
+/// |                         |   only with `guess_votes`         |   [Guesses]                                        |
+/// | [applied][#signApplied] | the applied state already         | the applied state, which either reuses a           |
+/// |                         |   contains the decision and may   |   reservation or refuses the request               |
+/// |                         |   be used ([#appliedStateCounts]) |                                                    |
+/// | [logged][#signLogged]   | in all other cases; this is the   | `DoubleSignRule`, once a majority has the entry on |
+/// |                         |   default path                    |   disk; a reservation becomes the mark             |
+///
+/// Conditions in addition to the ledger's decision:
+///
+/// | applies to         | condition                                           | checked in                           |
+/// |--------------------|-----------------------------------------------------|--------------------------------------|
+/// | every signature    | this member has a usable key, and its record of     | [Release#hasKey], and again when the |
+/// |                    |   signed heights is not ahead of the ledger         |   key signs                          |
+/// | every signature    | the key's device can sign every part of the request | [Release#whyUnsignable]              |
+/// | a vote or proposal | it has the format of the chain's network, and any   | [#whyNotOfNetwork]                   |
+/// |                    |   second extension is on the network's allow-list   |                                      |
+/// | a guess            | `guess_votes` is on, and the validator has less     | [SigningConditions#mayGuess]         |
+/// |                    |   than a third of the voting power                  |                                      |
+/// | a guess with a     | T is at most (N + 1) / 2                            | [Release#allowsGuesses]              |
+/// |   threshold key    |                                                     |                                      |
+/// | confirming a mark  | the request counts as evidence of the chain's       | [SigningConditions#countsAsEvidence] |
+/// |                    |   current position                                  |                                      |
+/// | raw bytes          | the chain's network allows them, the ledger is      | [#signRawBytes]                      |
+/// |                    |   current, the key is enrolled and neither sealed   |                                      |
+/// |                    |   nor paused, and the bytes do not belong to a      |                                      |
+/// |                    |   height far above the mark                         |                                      |
+///
+/// [Guesses] is called only for keys for which guessing has been allowed at some point in this run. A guess from
+/// another run or member needs no special handling here, because it is in the ledger and the rule takes it into
+/// account.
+///
+/// If the leader fails after the commit, the next leader also has the reservation. It answers the repeated request on
+/// the applied path, by signing the same bytes.
 public final class LeaderSigning {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSigning.class);
 

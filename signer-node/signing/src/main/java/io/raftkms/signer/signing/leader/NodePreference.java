@@ -11,29 +11,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Decides how long a request waits for another node of the same key. The first request for a position wins, so a bad
- * node could otherwise spend the position on nil, or on a block that it cannot send. This class has no clock and no
- * thread, and never refuses. Not thread-safe.
- *
- * <p>A node is <em>in step</em> if it asked to precommit the previous or the current block, no later than {@link
- * #limit} after the first node. A request waits only for a connected node that is in step and has not reached the
- * request's position yet.
- *
- * <table>
- *   <caption>For which of those nodes a request waits</caption>
- *   <tr><td>a vote for a block<td>none
- *   <tr><td>a vote for nil<td>any, because that node may have the block
- *   <tr><td>a proposal<td>a node that has been in step on one connection for longer than the sender.
- *       A node that yields comes last
- * </table>
- *
- * <p>A node that {@linkplain WeakVotes yields} waits longer with the kind of vote that keeps losing: up to its {@link
- * #patience}, and for every connected node that has asked at this or the previous height. The vote is held instead of
- * refused, because a node never repeats a refused request, and the chain needs the vote if the other node has died.
- *
- * <p>After a request has waited for a node in vain, nothing waits for that node until it sends a request again.
- */
+/// Decides how long a request waits for another node of the same key. The first request for a position wins, so a bad
+/// node could otherwise spend the position on nil, or on a block that it cannot send. This class has no clock and no
+/// thread, and never refuses. Not thread-safe.
+///
+/// A node is _in step_ if it asked to precommit the previous or the current block, no later than [#limit] after the
+/// first node. A request waits only for a connected node that is in step and has not reached the request's position
+/// yet.
+///
+/// For which of those nodes a request waits:
+///
+/// | request            | waits for                                                                              |
+/// |--------------------|----------------------------------------------------------------------------------------|
+/// | a vote for a block | none                                                                                   |
+/// | a vote for nil     | any, because that node may have the block                                              |
+/// | a proposal         | a node that has been in step on one connection for longer than the sender. A node that |
+/// |                    |   yields comes last                                                                    |
+///
+/// A node that [yields][WeakVotes] waits longer with the kind of vote that keeps losing: up to its [#patience], and for
+/// every connected node that has asked at this or the previous height. The vote is held instead of refused, because a
+/// node never repeats a refused request, and the chain needs the vote if the other node has died.
+///
+/// After a request has waited for a node in vain, nothing waits for that node until it sends a request again.
 final class NodePreference {
     /** Well inside the node's deadline of 5 s, and below the 0.5 s at which the alert for slow signatures begins. */
     static final Duration LONGEST = Duration.ofMillis(400);

@@ -8,28 +8,30 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Keeps one of several nodes from undoing a lowering. A node that was forgotten when its chain was reset still asks for
- * the old heights, and one signature would raise the mark above the whole new chain. Thread-safe.
- *
- * <p>The chain may never reach the old mark, for example if it was mistyped. So the guard relaxes and ends with the
- * heights that the mark has advanced since the lowering. The ledger has that number, so every leader counts alike.
- *
- * <table>
- *   <caption>A request after a lowering; the first matching row applies</caption>
- *   <tr><td>the mark has passed the old mark, or has advanced by {@link #ENDED} heights<td>allowed
- *   <tr><td>the mark is within {@link #NEAR} heights of the request<td>allowed
- *   <tr><td>the mark has advanced by {@link #SETTLED} heights, and is within as many of the request<td>allowed: a
- *       healthy standby can be that far ahead of a slow node, and a forgotten node costs at most these heights
- *   <tr><td>another node has asked to vote for a block near the mark, within {@link #LIVE}<td>refused: the chain is
- *       there, because a node that only catches up asks for nil
- *   <tr><td>the request is nearer to the mark than to the old mark<td>allowed
- *   <tr><td>a second node asks for such a height, while the mark stays where it is<td>allowed: the chain is there
- *   <tr><td>the mark has not moved for a second per skipped height, or for {@link #LONGEST}<td>allowed: the chain may
- *       have got there while the other node was down
- *   <tr><td>otherwise<td>refused
- * </table>
- */
+/// Keeps one of several nodes from undoing a lowering. A node that was forgotten when its chain was reset still asks
+/// for the old heights, and one signature would raise the mark above the whole new chain. Thread-safe.
+///
+/// The chain may never reach the old mark, for example if it was mistyped. So the guard relaxes and ends with the
+/// heights that the mark has advanced since the lowering. The ledger has that number, so every leader counts alike.
+///
+/// A request after a lowering; the first matching row applies:
+///
+/// | situation                                                                | result                                |
+/// |--------------------------------------------------------------------------|---------------------------------------|
+/// | the mark has passed the old mark, or has advanced by [#ENDED] heights    | allowed                               |
+/// | the mark is within [#NEAR] heights of the request                        | allowed                               |
+/// | the mark has advanced by [#SETTLED] heights, and is within as many of    | allowed: a healthy standby can be     |
+/// |   the request                                                            |   that far ahead of a slow node, and  |
+/// |                                                                          |   a forgotten node costs at most      |
+/// |                                                                          |   these heights                       |
+/// | another node has asked to vote for a block near the mark, within [#LIVE] | refused: the chain is there, because  |
+/// |                                                                          |   a node that only catches up asks    |
+/// |                                                                          |   for nil                             |
+/// | the request is nearer to the mark than to the old mark                   | allowed                               |
+/// | a second node asks for such a height, while the mark stays where it is   | allowed: the chain is there           |
+/// | the mark has not moved for a second per skipped height, or for           | allowed: the chain may have got there |
+/// |   [#LONGEST]                                                             |   while the other node was down       |
+/// | otherwise                                                                | refused                               |
 @NullMarked
 final class OldChainGuard {
     static final int NEAR = 3;

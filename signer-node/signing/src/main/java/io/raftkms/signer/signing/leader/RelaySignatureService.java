@@ -30,23 +30,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
- * late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader that
- * answers. That is safe, because the ledger decides only once for each position, however often it is asked.
- * {@link CopyBudget} limits these copies while the cluster is only slow, and {@link RetryBudget} limits the retries
- * while it signs nothing.
- *
- * <table>
- *   <caption>Events that end a request</caption>
- *   <tr><td>a signature that matches the request</td><td>that signature</td></tr>
- *   <tr><td>a refusal by the ledger, once the members that were asked have answered or are late</td><td>that
- *       refusal</td></tr>
- *   <tr><td>member-specific refusals from a majority that includes every reachable member</td><td>the first
- *       refusal</td></tr>
- *   <tr><td>the hold time is over</td><td>{@link Unanswered}; the node asks again</td></tr>
- * </table>
- */
+/// Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
+/// late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader
+/// that answers. That is safe, because the ledger decides only once for each position, however often it is asked.
+/// [CopyBudget] limits these copies while the cluster is only slow, and [RetryBudget] limits the retries while it signs
+/// nothing.
+///
+/// Events that end a request:
+///
+/// | event                                                                               | result                 |
+/// |-------------------------------------------------------------------------------------|------------------------|
+/// | a signature that matches the request                                                | that signature         |
+/// | a refusal by the ledger, once the members that were asked have answered or are late | that refusal           |
+/// | member-specific refusals from a majority that includes every reachable member       | the first refusal      |
+/// | the hold time is over                                                               | [Unanswered]; the node |
+/// |                                                                                     |   asks again           |
 public final class RelaySignatureService implements SignatureService {
     /** A response is considered late after this multiple of the median latency of recent signatures. */
     private static final int LATE_FACTOR = 3;

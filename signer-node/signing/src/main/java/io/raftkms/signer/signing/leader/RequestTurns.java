@@ -27,18 +27,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Holds a request on the leader for as long as {@link NodePreference} says. A request of a chain with one node passes
- * straight through. Thread-safe.
- *
- * <table>
- *   <caption>Events that end the wait</caption>
- *   <tr><td>a request for the same position did not have to wait<td>after that request is answered; an empty
- *       extension waits on until a filled one has had its head start
- *   <tr><td>a request for a higher position arrives<td>before that request, which would raise the mark past it
- *   <tr><td>the limit is over, or a yielding node's last rival has disconnected<td>at once
- * </table>
- */
+/// Holds a request on the leader for as long as [NodePreference] says. A request of a chain with one node passes
+/// straight through. Thread-safe.
+///
+/// Events that end the wait:
+///
+/// | event                                                | the request goes on                                      |
+/// |------------------------------------------------------|----------------------------------------------------------|
+/// | a request for the same position did not have to wait | after that request is answered; an empty extension waits |
+/// |                                                      |   on until a filled one has had its head start           |
+/// | a request for a higher position arrives              | before that request, which would raise the mark past it  |
+/// | the limit is over, or a yielding node's last rival   | at once                                                  |
+/// |   has disconnected                                   |                                                          |
 public final class RequestTurns {
     /** A request with less time left has already been held, for example during an election, and does not wait. */
     private static final Duration FRESH = HoldLimits.HOLD.minusSeconds(1);

@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Finds the nodes of one key whose votes keep losing against what another node asks for at the same position. A node
- * <em>yields</em> after {@link #LOSSES} losses of one kind, each within {@link #CLOSE} heights of the one before. It stops
- * yielding after {@link #FORGIVEN} heights without a loss, and with empty extensions as soon as the better vote is too late. Not thread-safe.
- *
- * <table>
- *   <caption>What counts as a loss</caption>
- *   <tr><td>a vote for nil<td>another node asks for a block afterward, while the first is still at that height. A late
- *       nil takes nothing away, and every node that catches up asks for it
- *   <tr><td>an empty extension<td>another node has an extension, before or soon afterward. Both extensions get a
- *       signature, and the chain keeps the first that arrives
- * </table>
- */
+/// Finds the nodes of one key whose votes keep losing against what another node asks for at the same position. A node
+/// _yields_ after [#LOSSES] losses of one kind, each within [#CLOSE] heights of the one before. It stops yielding after
+/// [#FORGIVEN] heights without a loss, and with empty extensions as soon as the better vote is too late. Not
+/// thread-safe.
+///
+/// What counts as a loss:
+///
+/// | vote               | loses if                                                                                  |
+/// |--------------------|-------------------------------------------------------------------------------------------|
+/// | a vote for nil     | another node asks for a block afterward, while the first is still at that height. A late  |
+/// |                    |   nil takes nothing away, and every node that catches up asks for it                      |
+/// | an empty extension | another node has an extension, before or soon afterward. Both extensions get a signature, |
+/// |                    |   and the chain keeps the first that arrives                                              |
 @NullMarked
 final class WeakVotes {
     static final int LOSSES = 3;

@@ -44,23 +44,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * This member's part in the resharing of one key. A refresh, a repair and a change of the threshold all use this
- * protocol (decision 0112). A {@link ReshareCoordinator} calls each step on all participants. The coordinator is not
- * trusted.
- *
- * <table>
- *   <caption>Steps</caption>
- *   <tr><td>prepare<td>A receiver proves that it can write its files. A holder agrees to deal if the terms describe a
- *       refresh according to its own {@link ShareSurvey}, or if its own operator has consented to them.
- *   <tr><td>collect<td>A receiver fetches its encrypted part from each dealer, and checks it.
- *   <tr><td>store<td>A receiver stores the new share together with its old shares. A newcomer first copies the holders'
- *       records of signed positions.
- *   <tr><td>finish<td>A member forgets the attempt, and deletes the shares that {@link ShareCleanUp} does not keep.
- * </table>
- *
- * <p>The attempt and the consent are kept only in memory. They change only on the thread that changes share files.
- */
+/// This member's part in the resharing of one key. A refresh, a repair and a change of the threshold all use this
+/// protocol (decision 0112). A [ReshareCoordinator] calls each step on all participants. The coordinator is not
+/// trusted.
+///
+/// Steps:
+///
+/// | step    | action                                                                                                 |
+/// |---------|--------------------------------------------------------------------------------------------------------|
+/// | prepare | A receiver proves that it can write its files. A holder agrees to deal if the terms describe a refresh |
+/// |         |   according to its own [ShareSurvey], or if its own operator has consented to them.                    |
+/// | collect | A receiver fetches its encrypted part from each dealer, and checks it.                                 |
+/// | store   | A receiver stores the new share together with its old shares. A newcomer first copies the holders'     |
+/// |         |   records of signed positions.                                                                         |
+/// | finish  | A member forgets the attempt, and deletes the shares that [ShareCleanUp] does not keep.                |
+///
+/// The attempt and the consent are kept only in memory. They change only on the thread that changes share files.
 final class Resharing {
     /** Longer than the slowest step, in which a member waits for an unreachable member. */
     static final Duration STEP = Duration.ofSeconds(8);

@@ -7,21 +7,20 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Stream;
 
-/**
- * Decides which of its key shares a member keeps. The key survives crashes, overlapping attempts, the removal of
- * members by the leader, and one dishonest member. {@code ResharingSpec} is the model.
- *
- * <table>
- *   <caption>When shares are deleted</caption>
- *   <tr><td>settle: delete all shares except the newest <td>More than T members have that generation as their newest,
- *       and their shares match. T is the threshold of that generation, and the extra member is needed because one
- *       member may lie. Exactly T members are enough only if the operators have consented to that few holders. In
- *       addition, no intended holder may be left with only an older share.
- *   <tr><td>drop: delete a share between the newest and the oldest <td>Every other receiver of that generation
- *       responds, and none has it as its newest or oldest. Therefore no receiver has settled on that generation, and
- *       none can settle on it later by counting this member as a holder.
- * </table>
- */
+/// Decides which of its key shares a member keeps. The key survives crashes, overlapping attempts, the removal of
+/// members by the leader, and one dishonest member. `ResharingSpec` is the model.
+///
+/// When shares are deleted:
+///
+/// | action               | condition                                                                                 |
+/// |----------------------|-------------------------------------------------------------------------------------------|
+/// | settle: delete all   | More than T members have that generation as their newest, and their shares match. T is    |
+/// |   shares except the  |   the threshold of that generation, and the extra member is needed because one member may |
+/// |   newest             |   lie. Exactly T members are enough only if the operators have consented to that few      |
+/// |                      |   holders. In addition, no intended holder may be left with only an older share.          |
+/// | drop: delete a share | Every other receiver of that generation responds, and none has it as its newest or        |
+/// |   between the newest |   oldest. Therefore no receiver has settled on that generation, and none can settle on it |
+/// |   and the oldest     |   later by counting this member as a holder.                                              |
 final class ShareCleanUp {
     private ShareCleanUp() {}
 

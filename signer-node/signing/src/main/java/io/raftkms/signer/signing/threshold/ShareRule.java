@@ -34,30 +34,31 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Decides whether this member provides its signature share. The decision is based only on this member's own log, record
- * and configuration, regardless of what the caller claims.
- *
- * <table>
- *   <caption>When a signature share is provided</caption>
- *   <tr><td>vote or proposal<td>The ledger contains these bytes at this position, they are not a guess, and
- *       {@link GivenShares} has not recorded different bytes. The bytes are taken from the ledger, not from the caller.
- *   <tr><td>vote or proposal, {@link Early early}<td>The caller is the leader, and the ledger will contain these bytes
- *       if this member's log is committed. {@link GivenShares} has not recorded different bytes. The threshold is
- *       {@link ProvenHolders low}, so nothing is recorded.
- *   <tr><td>guess, early<td>As in the previous row. In addition, the guess belongs to the caller, and the key is
- *       not paused.
- *   <tr><td>vote extension<td>A share may be provided for a precommit for a block at the same height and round. The key
- *       is neither sealed nor paused at that height, and {@link ExtensionLimit} allows the extension.
- *   <tr><td>raw bytes<td>The bytes are on the allow-list of the network that this member has configured for the chain.
- *       The key is neither sealed nor paused, and the bytes do not belong to a height far above the mark.
- *   <tr><td>the self-test text<td>Always.
- *   <tr><td>anything else<td>Never.
- * </table>
- *
- * <p>A member records only bytes that are committed. Any other entry can be lost in a crash or overwritten by the next
- * leader, even after this member has fsynced it. The member would then refuse the vote that takes its place.
- */
+/// Decides whether this member provides its signature share. The decision is based only on this member's own log,
+/// record and configuration, regardless of what the caller claims.
+///
+/// When a signature share is provided:
+///
+/// | subject            | condition                                                                                  |
+/// |--------------------|--------------------------------------------------------------------------------------------|
+/// | vote or proposal   | The ledger contains these bytes at this position, they are not a guess, and [GivenShares]  |
+/// |                    |   has not recorded different bytes. The bytes are taken from the ledger, not from the      |
+/// |                    |   caller.                                                                                  |
+/// | vote or proposal,  | The caller is the leader, and the ledger will contain these bytes if this member's log is  |
+/// |   [early][Early]   |   committed. [GivenShares] has not recorded different bytes. The threshold is              |
+/// |                    |   [low][ProvenHolders], so nothing is recorded.                                            |
+/// | guess, early       | As in the previous row. In addition, the guess belongs to the caller, and the key is not   |
+/// |                    |   paused.                                                                                  |
+/// | vote extension     | A share may be provided for a precommit for a block at the same height and round. The key  |
+/// |                    |   is neither sealed nor paused at that height, and [ExtensionLimit] allows the extension.  |
+/// | raw bytes          | The bytes are on the allow-list of the network that this member has configured for the     |
+/// |                    |   chain. The key is neither sealed nor paused, and the bytes do not belong to a height far |
+/// |                    |   above the mark.                                                                          |
+/// | the self-test text | Always.                                                                                    |
+/// | anything else      | Never.                                                                                     |
+///
+/// A member records only bytes that are committed. Any other entry can be lost in a crash or overwritten by the next
+/// leader, even after this member has fsynced it. The member would then refuse the vote that takes its place.
 final class ShareRule {
     /** Limits open files: a newcomer keeps one file open for each chain whose record it copies. */
     private static final int MOST_CHAINS = 500;
