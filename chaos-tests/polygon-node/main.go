@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"encoding/binary"
-	"fmt"
 	"os"
 
 	"github.com/cometbft/cometbft/abci/example/kvstore"
@@ -21,6 +20,9 @@ import (
 )
 
 const checkpointEvery = 5
+
+// The node reads replies of at most 10,240 bytes. A signer can echo the first two extensions, and must leave out the last.
+var extensionBytes = []int{8, 9_600, 20_000}
 
 type application struct {
 	*kvstore.Application
@@ -38,7 +40,9 @@ func (a application) ExtendVote(_ context.Context, vote *abci.RequestExtendVote)
 		second = append(append(second, vote.Hash...), vote.NextValidatorsHash...)
 		second = append(second, word(137)...)
 	}
-	return &abci.ResponseExtendVote{VoteExtension: fmt.Append(nil, vote.Height), NonRpExtension: second}, nil
+	first := make([]byte, extensionBytes[vote.Height%int64(len(extensionBytes))])
+	binary.BigEndian.PutUint64(first, uint64(vote.Height))
+	return &abci.ResponseExtendVote{VoteExtension: first, NonRpExtension: second}, nil
 }
 
 func word(number int64) []byte {

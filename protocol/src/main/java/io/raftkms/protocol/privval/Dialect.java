@@ -14,8 +14,8 @@ public enum Dialect {
     /** v1.0. */
     V1("v1", true, true, Dialect.OLD_MAX_REPLY_BYTES);
 
-    /** {@code maxRemoteSignerMsgSize} of CometBFT before v0.40. */
-    private static final int OLD_MAX_REPLY_BYTES = 10_240;
+    /** {@code maxRemoteSignerMsgSize} of CometBFT before v0.40. The length prefix does not count. */
+    static final int OLD_MAX_REPLY_BYTES = 10_240;
 
     private final String wireName;
     private final boolean readsExtensionSignatures;

@@ -13,8 +13,7 @@ import java.util.Optional;
 
 /**
  * Encodes replies that every dialect can read. A public key is sent in both the old form and the v1 form. Votes and
- * proposals echo the request fields that some nodes compare. Extensions are never echoed, because a large extension
- * would exceed the 10,240 bytes that nodes before v0.40 accept. Bodies have no length prefix.
+ * proposals echo the request fields that some nodes compare. Bodies have no length prefix.
  */
 public final class ReplyCodec {
     /** Keeps an error reply far below the size that nodes accept, however long its text is. */
@@ -55,16 +54,31 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. */
+    /**
+     * Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. It also echoes the
+     * extensions, which a node may compare (CometBFT pull request 6262), unless the reply would then exceed the 10,240
+     * bytes that nodes before v0.40 accept. That limit applies to every node, because a request does not show the
+     * node's version.
+     */
     public static byte[] vote(Vote asked, Voter voter, PrivvalReply.SignedVote signed) {
         PrivvalWire.Vote.Builder vote = echo(asked, voter)
                 .setTimestamp(GoTime.toWire(signed.timestamp()))
                 .setSignature(signed.signature());
         signed.extensionSignature().ifPresent(vote::setExtensionSignature);
         signed.secondExtensionSignature().ifPresent(vote::setSecondExtensionSignature);
+        vote.setExtension(asked.extension());
+        asked.secondExtension().ifPresent(vote::setSecondExtension);
+        PrivvalWire.Message reply = envelope(vote);
+        if (reply.getSerializedSize() > Dialect.OLD_MAX_REPLY_BYTES) {
+            reply = envelope(vote.clearExtension().clearSecondExtension());
+        }
+        return reply.toByteArray();
+    }
+
+    private static PrivvalWire.Message envelope(PrivvalWire.Vote.Builder vote) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedVoteResponseBuilder().setVote(vote);
-        return envelope.build().toByteArray();
+        return envelope.build();
     }
 
     private static PrivvalWire.Vote.Builder echo(Vote asked, Voter voter) {

@@ -154,7 +154,7 @@ class NetworkVectorsTest {
                     .contains(recording.key());
         }
 
-        /** Our reply is the recorded one without the extensions, which are fields 9 and 11. */
+        /** Our reply is the recorded one, byte for byte. */
         private void vote(SignVote request) throws Exception {
             Vote vote = request.vote();
             boolean extended = vote.isPrecommitForBlock()
@@ -171,7 +171,7 @@ class NetworkVectorsTest {
 
             assertThat(node.asks(request)).isEqualTo(request);
             assertThat(ByteString.copyFrom(ReplyCodec.vote(vote, Voter.of(asked), signed)))
-                    .isEqualTo(without(VOTE_REPLY, 9, 11));
+                    .isEqualTo(answered);
             // A simulated node is the first validator of its chain.
             assertThat(decode(request, without(VOTE_REPLY, VALIDATOR_INDEX))).isEqualTo(signed);
         }

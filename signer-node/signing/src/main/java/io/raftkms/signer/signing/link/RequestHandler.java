@@ -66,7 +66,7 @@ import org.slf4j.LoggerFactory;
  * public key                                    from memory, with or without a leader
  * vote or proposal of another network           RemoteSignerError in the matching response
  * vote, proposal or raw bytes                   passed to the signature service:
- *   signed                                      signature and its timestamp, and the request without extensions
+ *   signed                                      signature and its timestamp, and the request as ReplyCodec echoes it
  *   refused                                     RemoteSignerError in the matching response
  *   unanswered                                  RST
  * </pre>

@@ -17,6 +17,7 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.DelimitedReader;
+import io.raftkms.protocol.privval.Fields;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.NodeId;
@@ -67,6 +68,25 @@ class NetworkLinkTest {
         assertThat(link.ask(network, new PrivvalRequest.Ping())).isInstanceOf(PrivvalReply.Pong.class);
         assertThat(link.passedOn).isEqualTo(asked);
         assertThat(link.shown).isEmpty();
+    }
+
+    /** Members and relays have the same links, and the cluster returns only signatures to a link. */
+    @ParameterizedTest
+    @MethodSource("networks")
+    void echoesOnlyExtensionsThatFitIntoTheReply(Network network) throws Exception {
+        Connection link = new Connection(network.needsSetting() ? network : Network.stock(), network);
+        ByteString small = ByteString.copyFromUtf8("p".repeat(9_000));
+        PrivvalRequest.SignVote asked = (PrivvalRequest.SignVote) network.node().asks(request(precommit(10, small)));
+
+        assertThat(link.ask(network, asked)).isInstanceOf(PrivvalReply.SignedVote.class);
+        assertThat(Fields.bytes(link.lastReply, 4, 1, 9)).isEqualTo(small);
+        assertThat(Fields.bytes(link.lastReply, 4, 1, 11))
+                .isEqualTo(asked.vote().secondExtension().orElse(ByteString.EMPTY));
+
+        assertThat(link.ask(network, network.node().asks(request(precommit(11, small.concat(small))))))
+                .isInstanceOf(PrivvalReply.SignedVote.class);
+        assertThat(Fields.bytes(link.lastReply, 4, 1, 9)).isEmpty();
+        assertThat(Fields.bytes(link.lastReply, 4, 1, 11)).isEmpty();
     }
 
     @ParameterizedTest
@@ -143,6 +163,7 @@ class NetworkLinkTest {
         private final List<PrivvalRequest> passedOn = new ArrayList<>();
         private final ConsensusPublicKey key;
         private final LinkSettings settings;
+        private ByteString lastReply = ByteString.EMPTY;
         private final EmbeddedChannel channel;
         private Optional<Network> shown = Optional.empty();
 
@@ -179,11 +200,9 @@ class NetworkLinkTest {
                     Unpooled.wrappedBuffer(Delimited.frame(as.node().encode(request, ADDRESS))));
             channel.runPendingTasks();
             ByteBuffer framed = ByteBuffer.wrap(HandshakeHandler.readAndRelease(channel.<ByteBuf>readOutbound()));
-            return as.node()
-                    .decode(
-                            request,
-                            ADDRESS,
-                            new DelimitedReader(10_240).read(framed).orElseThrow());
+            byte[] body = new DelimitedReader(10_240).read(framed).orElseThrow();
+            lastReply = ByteString.copyFrom(body);
+            return as.node().decode(request, ADDRESS, body);
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Answered;
 import io.raftkms.protocol.privval.Delimited;
+import io.raftkms.protocol.privval.Fields;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
@@ -438,7 +439,7 @@ class RequestHandlerTest {
     }
 
     @Test
-    void answersSignedVoteWithoutItsExtensionAndWithTheStoredTime() throws Exception {
+    void answersSignedVoteWithoutItsLargeExtensionAndWithTheStoredTime() throws Exception {
         decide(new SignatureResult.Signed(SIGNATURE, Requests.TIME.minusSeconds(3), Optional.of(SIGNATURE)));
         channel.writeInbound(Requests.request(Requests.precommit(7, ByteString.copyFrom(new byte[100_000]))));
         channel.runPendingTasks();
@@ -449,6 +450,20 @@ class RequestHandlerTest {
                 .isEqualTo(
                         new PrivvalReply.SignedVote(SIGNATURE, Requests.TIME.minusSeconds(3), Optional.of(SIGNATURE)));
         assertThat(body).hasSizeLessThan(300);
+    }
+
+    @Test
+    void echoesASmallExtensionOfEachRequestForOneVote() throws Exception {
+        decide(new SignatureResult.Signed(SIGNATURE, Requests.TIME, Optional.of(SIGNATURE)));
+        for (String text : List.of("price 42", "price 43")) {
+            ByteString extension = ByteString.copyFromUtf8(text);
+            channel.writeInbound(Requests.request(Requests.precommit(7, extension)));
+            channel.runPendingTasks();
+
+            byte[] body = channel.readOutbound();
+
+            assertThat(Fields.bytes(ByteString.copyFrom(body), 4, 1, 9)).isEqualTo(extension);
+        }
     }
 
     @Test
