@@ -54,7 +54,7 @@ final class JsonFields {
             node = JSON.readTree(content);
         } catch (JsonProcessingException e) {
             throw notJson(kind, e.getLocation());
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw notJson(kind, null);
         }
         if (!node.isObject()) {
@@ -180,7 +180,7 @@ final class JsonFields {
             case BOOLEAN -> "true or false";
             case NUMBER -> secret ? "a number" : "the number " + value.asText();
             case STRING -> secret ? "a string" : "the text " + PrintableText.quote(value.textValue());
-            default -> "nothing";
+            case BINARY, MISSING, POJO -> "nothing";
         };
     }
 }

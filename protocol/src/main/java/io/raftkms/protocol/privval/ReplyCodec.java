@@ -13,8 +13,7 @@ import java.util.Optional;
 
 /**
  * Encodes replies that every dialect can read. A public key is sent in both the old form and the v1 form. Votes and
- * proposals echo the request fields that some nodes compare. Extensions are never echoed, because a large extension
- * would exceed the 10,240 bytes that nodes before v0.40 accept. Bodies have no length prefix.
+ * proposals echo the request fields that some nodes compare. Bodies have no length prefix.
  */
 public final class ReplyCodec {
     /** Keeps an error reply far below the size that nodes accept, however long its text is. */
@@ -55,16 +54,31 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. */
+    /**
+     * Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. It also echoes the
+     * extensions, which a node may compare (CometBFT pull request 6262), unless the reply would then exceed the 10,240
+     * bytes that nodes before v0.40 accept. That limit applies to every node, because a request does not show the
+     * node's version.
+     */
     public static byte[] vote(Vote asked, Voter voter, PrivvalReply.SignedVote signed) {
         PrivvalWire.Vote.Builder vote = echo(asked, voter)
                 .setTimestamp(GoTime.toWire(signed.timestamp()))
                 .setSignature(signed.signature());
         signed.extensionSignature().ifPresent(vote::setExtensionSignature);
         signed.secondExtensionSignature().ifPresent(vote::setSecondExtensionSignature);
+        vote.setExtension(asked.extension());
+        asked.secondExtension().ifPresent(vote::setSecondExtension);
+        PrivvalWire.Message reply = envelope(vote);
+        if (reply.getSerializedSize() > Dialect.OLD_MAX_REPLY_BYTES) {
+            reply = envelope(vote.clearExtension().clearSecondExtension());
+        }
+        return reply.toByteArray();
+    }
+
+    private static PrivvalWire.Message envelope(PrivvalWire.Vote.Builder vote) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedVoteResponseBuilder().setVote(vote);
-        return envelope.build().toByteArray();
+        return envelope.build();
     }
 
     private static PrivvalWire.Vote.Builder echo(Vote asked, Voter voter) {
@@ -80,21 +94,30 @@ public final class ReplyCodec {
     /** Returns whether a reply echoes the requested vote or proposal, ignoring the timestamp and extensions. */
     public static boolean repeats(byte[] body, PrivvalRequest asked, Voter voter) throws UndecodableMessageException {
         PrivvalWire.Message envelope = Envelope.read(body);
-        if (asked instanceof PrivvalRequest.SignVote sign) {
-            PrivvalWire.Vote vote = envelope.getSignedVoteResponse().getVote();
-            return vote.getType() == sign.vote().messageType()
-                    && vote.getHeight() == sign.vote().height()
-                    && vote.getRound() == sign.vote().round()
-                    && WireFields.fromWire(vote.getBlockId()).equals(sign.vote().blockId())
-                    && new Voter(vote.getValidatorAddress(), vote.getValidatorIndex()).equals(voter);
-        }
-        PrivvalWire.Proposal proposal = envelope.getSignedProposalResponse().getProposal();
-        return asked instanceof PrivvalRequest.SignProposal sign
-                && RequestCodec.toWire(sign.proposal()).toBuilder()
+        return switch (asked) {
+            case PrivvalRequest.SignVote sign -> {
+                PrivvalWire.Vote vote = envelope.getSignedVoteResponse().getVote();
+                yield vote.getType() == sign.vote().messageType()
+                        && vote.getHeight() == sign.vote().height()
+                        && vote.getRound() == sign.vote().round()
+                        && WireFields.fromWire(vote.getBlockId())
+                                .equals(sign.vote().blockId())
+                        && new Voter(vote.getValidatorAddress(), vote.getValidatorIndex()).equals(voter);
+            }
+            case PrivvalRequest.SignProposal sign -> {
+                PrivvalWire.Proposal proposal =
+                        envelope.getSignedProposalResponse().getProposal();
+                yield RequestCodec.toWire(sign.proposal()).toBuilder()
                         .setTimestamp(proposal.getTimestamp())
                         .setSignature(proposal.getSignature())
                         .build()
                         .equals(proposal);
+            }
+            case PrivvalRequest.PubKey _,
+                    PrivvalRequest.Ping _,
+                    PrivvalRequest.RawBytes _,
+                    PrivvalRequest.SignRawBytes _ -> false;
+        };
     }
 
     public static byte[] voteError(int code, String description) {
@@ -154,7 +177,12 @@ public final class ReplyCodec {
             case SIGNED_VOTE_RESPONSE -> vote(envelope.getSignedVoteResponse());
             case SIGNED_PROPOSAL_RESPONSE -> proposal(envelope.getSignedProposalResponse());
             case RAW_BYTES_RESPONSE -> rawBytes(envelope.getRawBytesResponse());
-            default -> throw Envelope.wrongDirection(envelope, "reply");
+            case PING_REQUEST,
+                    PUB_KEY_REQUEST,
+                    SIGN_VOTE_REQUEST,
+                    SIGN_PROPOSAL_REQUEST,
+                    RAW_BYTES_REQUEST,
+                    SUM_NOT_SET -> throw Envelope.wrongDirection(envelope, "reply");
         };
     }
 

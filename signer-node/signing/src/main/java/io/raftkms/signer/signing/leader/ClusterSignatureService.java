@@ -91,7 +91,7 @@ public final class ClusterSignatureService implements SignatureService {
         this.limits = limits;
         this.scheduler = scheduler;
         this.times = times;
-        member.onLeadership(change -> checkSoon());
+        member.onLeadership(_ -> checkSoon());
     }
 
     @Override
@@ -118,23 +118,22 @@ public final class ClusterSignatureService implements SignatureService {
 
     private CompletableFuture<SignatureResult> hold(HeldRequest one) {
         held.add(one);
-        one.result.whenComplete((result, failure) -> held.remove(one));
+        one.result.whenComplete((_, _) -> held.remove(one));
         one.check();
         checkLater();
         return one.result;
     }
 
-    /**
-     * A request that is being held. It is sent to the leader, and sent again with the same bytes after every failed
-     * attempt and every leader change, until one of the following events ends it.
-     *
-     * <table>
-     *   <caption>Events that end a held request</caption>
-     *   <tr><td>any attempt was signed or refused; a committed decision stays valid</td><td>that answer</td></tr>
-     *   <tr><td>the hold time since receipt is over</td><td>{@link Unanswered}</td></tr>
-     *   <tr><td>there has been no contact with a leader for the leaderless limit</td><td>{@link Unanswered}</td></tr>
-     * </table>
-     */
+    /// A request that is being held. It is sent to the leader, and sent again with the same bytes after every failed
+    /// attempt and every leader change, until one of the following events ends it.
+    ///
+    /// Events that end a held request:
+    ///
+    /// | event                                                               | result       |
+    /// |---------------------------------------------------------------------|--------------|
+    /// | any attempt was signed or refused; a committed decision stays valid | that answer  |
+    /// | the hold time since receipt is over                                 | [Unanswered] |
+    /// | there has been no contact with a leader for the leaderless limit    | [Unanswered] |
     private final class HeldRequest {
         private final LeaderRequest request;
         private final long receivedNanos;
@@ -220,11 +219,14 @@ public final class ClusterSignatureService implements SignatureService {
             reply.whenComplete((outcome, failure) -> {
                 if (failure != null) {
                     unanswered(number, reasonOf(failure));
-                } else if (outcome instanceof Unanswered notNow) {
-                    unanswered(number, notNow.reason());
-                } else {
-                    retries.answered();
-                    result.complete(outcome);
+                    return;
+                }
+                switch (outcome) {
+                    case Unanswered(Reason reason) -> unanswered(number, reason);
+                    case SignatureResult.Signed _, SignatureResult.Refused _ -> {
+                        retries.answered();
+                        result.complete(outcome);
+                    }
                 }
             });
         }
@@ -278,7 +280,7 @@ public final class ClusterSignatureService implements SignatureService {
     private void checkSoon() {
         try {
             scheduler.execute(this::checkAll);
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("leadership changed during shutdown");
         }
     }
@@ -306,7 +308,7 @@ public final class ClusterSignatureService implements SignatureService {
                     },
                     millis,
                     TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("a request is still waiting while the member shuts down");
         }
     }

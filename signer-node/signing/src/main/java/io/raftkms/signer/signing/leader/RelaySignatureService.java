@@ -30,23 +30,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
- * late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader that
- * answers. That is safe, because the ledger decides only once for each position, however often it is asked.
- * {@link CopyBudget} limits these copies while the cluster is only slow, and {@link RetryBudget} limits the retries
- * while it signs nothing.
- *
- * <table>
- *   <caption>Events that end a request</caption>
- *   <tr><td>a signature that matches the request</td><td>that signature</td></tr>
- *   <tr><td>a refusal by the ledger, once the members that were asked have answered or are late</td><td>that
- *       refusal</td></tr>
- *   <tr><td>member-specific refusals from a majority that includes every reachable member</td><td>the first
- *       refusal</td></tr>
- *   <tr><td>the hold time is over</td><td>{@link Unanswered}; the node asks again</td></tr>
- * </table>
- */
+/// Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
+/// late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader
+/// that answers. That is safe, because the ledger decides only once for each position, however often it is asked.
+/// [CopyBudget] limits these copies while the cluster is only slow, and [RetryBudget] limits the retries while it signs
+/// nothing.
+///
+/// Events that end a request:
+///
+/// | event                                                                               | result                 |
+/// |-------------------------------------------------------------------------------------|------------------------|
+/// | a signature that matches the request                                                | that signature         |
+/// | a refusal by the ledger, once the members that were asked have answered or are late | that refusal           |
+/// | member-specific refusals from a majority that includes every reachable member       | the first refusal      |
+/// | the hold time is over                                                               | [Unanswered]; the node |
+/// |                                                                                     |   asks again           |
 public final class RelaySignatureService implements SignatureService {
     /** A response is considered late after this multiple of the median latency of recent signatures. */
     private static final int LATE_FACTOR = 3;
@@ -136,11 +134,11 @@ public final class RelaySignatureService implements SignatureService {
             return LATEST;
         }
         long median = latestNanos.stream().sorted().toList().get(latestNanos.size() / 2);
-        return Duration.ofNanos(Math.max(EARLIEST.toNanos(), Math.min(LATEST.toNanos(), LATE_FACTOR * median)));
+        return Duration.ofNanos(Math.clamp(LATE_FACTOR * median, EARLIEST.toNanos(), LATEST.toNanos()));
     }
 
     private synchronized RetryBudget retriesTo(RelayTarget member) {
-        return retries.computeIfAbsent(member, added -> new RetryBudget(AGAIN));
+        return retries.computeIfAbsent(member, _ -> new RetryBudget(AGAIN));
     }
 
     private synchronized void measured(long nanos) {
@@ -257,32 +255,38 @@ public final class RelaySignatureService implements SignatureService {
                 return;
             }
             calls.remove(member);
-            if (answer instanceof Signed) {
-                end(answer);
-                retriesTo(member).answered();
-                copies.signed(member, nanoTime.getAsLong());
-                if (extra.isZero()) {
-                    measured(nanoTime.getAsLong() - askedNanos);
+            switch (answer) {
+                case Signed _ -> {
+                    end(answer);
+                    retriesTo(member).answered();
+                    copies.signed(member, nanoTime.getAsLong());
+                    if (extra.isZero()) {
+                        measured(nanoTime.getAsLong() - askedNanos);
+                    }
+                    if (member != first && overtakenReports.compareAndSet(reportsBefore, reportsBefore + 1)) {
+                        members.overtaken(first);
+                    }
+                    return;
                 }
-                if (member != first && overtakenReports.compareAndSet(reportsBefore, reportsBefore + 1)) {
-                    members.overtaken(first);
+                case Unanswered(Reason reason) -> {
+                    // A reason reported by a member is more informative than another member being unreachable.
+                    if (reason.code() != ReasonCode.MEMBERS_UNREACHABLE
+                            || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
+                        lastReason = reason;
+                    }
+                    failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
                 }
-                return;
-            }
-            if (answer instanceof Unanswered unanswered) {
-                // A reason reported by a member is more informative than another member being unreachable.
-                if (unanswered.reason().code() != ReasonCode.MEMBERS_UNREACHABLE
-                        || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
-                    lastReason = unanswered.reason();
+                case Refused refused when !refused.byLedger() -> {
+                    lastReason = refused.reason();
+                    refusals.put(member, refused);
                 }
-                failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
-            } else if (answer instanceof Refused refused && !refused.byLedger()) {
-                lastReason = refused.reason();
-                refusals.put(member, refused);
-            } else if (byLedger.isEmpty()) {
-                // A signature that was decided before this refusal may still be on its way.
-                byLedger = Optional.of((Refused) answer);
-                askNextAfter(patience);
+                case Refused refused -> {
+                    if (byLedger.isEmpty()) {
+                        // A signature that was decided before this refusal may still be on its way.
+                        byLedger = Optional.of(refused);
+                        askNextAfter(patience);
+                    }
+                }
             }
             if (byLedger.isEmpty() || calls.isEmpty()) {
                 askNext();

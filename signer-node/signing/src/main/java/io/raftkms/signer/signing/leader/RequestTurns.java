@@ -27,18 +27,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Holds a request on the leader for as long as {@link NodePreference} says. A request of a chain with one node passes
- * straight through. Thread-safe.
- *
- * <table>
- *   <caption>Events that end the wait</caption>
- *   <tr><td>a request for the same position did not have to wait<td>after that request is answered; an empty
- *       extension waits on until a filled one has had its head start
- *   <tr><td>a request for a higher position arrives<td>before that request, which would raise the mark past it
- *   <tr><td>the limit is over, or a yielding node's last rival has disconnected<td>at once
- * </table>
- */
+/// Holds a request on the leader for as long as [NodePreference] says. A request of a chain with one node passes
+/// straight through. Thread-safe.
+///
+/// Events that end the wait:
+///
+/// | event                                                | the request goes on                                      |
+/// |------------------------------------------------------|----------------------------------------------------------|
+/// | a request for the same position did not have to wait | after that request is answered; an empty extension waits |
+/// |                                                      |   on until a filled one has had its head start           |
+/// | a request for a higher position arrives              | before that request, which would raise the mark past it  |
+/// | the limit is over, or a yielding node's last rival   | at once                                                  |
+/// |   has disconnected                                   |                                                          |
 public final class RequestTurns {
     /** A request with less time left has already been held, for example during an election, and does not wait. */
     private static final Duration FRESH = HoldLimits.HOLD.minusSeconds(1);
@@ -51,7 +51,7 @@ public final class RequestTurns {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Map<KeyId, OfKey> keys = new HashMap<>();
-    private volatile BiPredicate<String, String> connected = (chainId, link) -> true;
+    private volatile BiPredicate<String, String> connected = (_, _) -> true;
 
     /**
      * A connected node whose votes keep losing against those of another node.
@@ -128,14 +128,14 @@ public final class RequestTurns {
         }
         release(key, other -> other.at().compareTo(ask.at()) < 0);
         return turnOf(key, ask, arrivedNanos, remaining.compareTo(FRESH) >= 0)
-                .map(turn -> turn.thenCompose(begun -> {
+                .map(turn -> turn.thenCompose(_ -> {
                     Duration left = remaining.minusNanos(nanoTime.getAsLong() - arrivedNanos);
                     return left.isNegative() || left.isZero()
                             ? Release.unanswered(ReasonCode.NOT_COMMITTED.because("the vote waited for another node"))
                             : answer.apply(left);
                 }))
                 .orElseGet(() -> answer.apply(remaining)
-                        .whenComplete((result, failure) -> release(
+                        .whenComplete((_, _) -> release(
                                 key,
                                 other -> other.at().equals(ask.at())
                                         && !(other.content() == Content.NO_EXTENSION && ask.beats(other)))));
@@ -154,7 +154,7 @@ public final class RequestTurns {
 
     /** Returns empty if the request does not wait. */
     private synchronized Optional<CompletableFuture<Void>> turnOf(KeyId key, Ask ask, long nowNanos, boolean mayWait) {
-        OfKey state = keys.computeIfAbsent(key, first -> new OfKey(new NodePreference(), new ArrayList<>()));
+        OfKey state = keys.computeIfAbsent(key, _ -> new OfKey(new NodePreference(), new ArrayList<>()));
         state.preference().record(ask, nowNanos);
         // A relay repeats a slow request through other members, and a node over a new connection. They share one wait.
         Optional<Waiting> same = state.waiting().stream()
@@ -183,7 +183,7 @@ public final class RequestTurns {
         try {
             Future<?> unused = timer.schedule(() -> expire(key, waiting), pause, TimeUnit.NANOSECONDS);
             return true;
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }

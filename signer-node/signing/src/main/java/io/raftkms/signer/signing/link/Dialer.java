@@ -110,10 +110,13 @@ public final class Dialer {
                         channel.pipeline().addLast(requests.codec()).addLast(requests);
                     }
                 });
-        if (settings.address() instanceof ValidatorAddress.Unix unix) {
-            return connect(bootstrap, transport.unix(bootstrap, unix.path()));
-        }
-        ValidatorAddress.Tcp tcp = (ValidatorAddress.Tcp) settings.address();
+        return switch (settings.address()) {
+            case ValidatorAddress.Unix unix -> connect(bootstrap, transport.unix(bootstrap, unix.path()));
+            case ValidatorAddress.Tcp tcp -> dialTcp(loop, bootstrap, tcp);
+        };
+    }
+
+    private CompletableFuture<Channel> dialTcp(EventLoop loop, Bootstrap bootstrap, ValidatorAddress.Tcp tcp) {
         transport.commonTcp(bootstrap);
         if (literal.isPresent()) {
             return connect(bootstrap, new InetSocketAddress(next(List.of(literal.get())), tcp.port()));
@@ -193,7 +196,7 @@ public final class Dialer {
         InetAddress next = addresses.stream()
                 .filter(address -> !dialled.contains(address))
                 .findFirst()
-                .orElseGet(() -> dialled.get(0));
+                .orElseGet(() -> dialled.getFirst());
         dialled.remove(next);
         dialled.add(next);
         // A node that listens on 0.0.0.0 accepts connections on every address of its host, so use loopback. Otherwise
@@ -235,7 +238,7 @@ public final class Dialer {
                     return connected instanceof EpollSocketChannel tcp
                             ? Optional.of(Duration.of(tcp.tcpInfo().rtt(), ChronoUnit.MICROS))
                             : Optional.of(Duration.ZERO);
-                } catch (ChannelException unreadable) {
+                } catch (ChannelException _) {
                     return Optional.empty(); // the link must not fail because of a measurement
                 }
             }

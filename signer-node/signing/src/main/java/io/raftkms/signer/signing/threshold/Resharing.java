@@ -44,23 +44,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * This member's part in the resharing of one key. A refresh, a repair and a change of the threshold all use this
- * protocol (decision 0112). A {@link ReshareCoordinator} calls each step on all participants. The coordinator is not
- * trusted.
- *
- * <table>
- *   <caption>Steps</caption>
- *   <tr><td>prepare<td>A receiver proves that it can write its files. A holder agrees to deal if the terms describe a
- *       refresh according to its own {@link ShareSurvey}, or if its own operator has consented to them.
- *   <tr><td>collect<td>A receiver fetches its encrypted part from each dealer, and checks it.
- *   <tr><td>store<td>A receiver stores the new share together with its old shares. A newcomer first copies the holders'
- *       records of signed positions.
- *   <tr><td>finish<td>A member forgets the attempt, and deletes the shares that {@link ShareCleanUp} does not keep.
- * </table>
- *
- * <p>The attempt and the consent are kept only in memory. They change only on the thread that changes share files.
- */
+/// This member's part in the resharing of one key. A refresh, a repair and a change of the threshold all use this
+/// protocol (decision 0112). A [ReshareCoordinator] calls each step on all participants. The coordinator is not
+/// trusted.
+///
+/// Steps:
+///
+/// | step    | action                                                                                                 |
+/// |---------|--------------------------------------------------------------------------------------------------------|
+/// | prepare | A receiver proves that it can write its files. A holder agrees to deal if the terms describe a refresh |
+/// |         |   according to its own [ShareSurvey], or if its own operator has consented to them.                    |
+/// | collect | A receiver fetches its encrypted part from each dealer, and checks it.                                 |
+/// | store   | A receiver stores the new share together with its old shares. A newcomer first copies the holders'     |
+/// |         |   records of signed positions.                                                                         |
+/// | finish  | A member forgets the attempt, and deletes the shares that [ShareCleanUp] does not keep.                |
+///
+/// The attempt and the consent are kept only in memory. They change only on the thread that changes share files.
 final class Resharing {
     /** Longer than the slowest step, in which a member waits for an unreachable member. */
     static final Duration STEP = Duration.ofSeconds(8);
@@ -221,7 +220,7 @@ final class Resharing {
             case POSITIONS ->
                 during(
                         plan,
-                        now -> CompletableFuture.completedFuture(
+                        _ -> CompletableFuture.completedFuture(
                                 Reply.newBuilder().addAllFloors(rule.positions(key))));
             case FINISH -> finish(caller, file, plan);
             case UNKNOWN, UNRECOGNIZED -> throw new ShareRefusal("it does not support this resharing step");
@@ -297,7 +296,7 @@ final class Resharing {
     private static boolean isRefresh(Terms terms, ShareSurvey survey) {
         try {
             return terms.getNewcomersCount() == 0 && terms.equals(survey.refresh());
-        } catch (ShareRefusal noRefreshNow) {
+        } catch (ShareRefusal _) {
             return false;
         }
     }
@@ -322,11 +321,11 @@ final class Resharing {
         boolean newcomer = plan.getTerms().containsNewcomers(self.toString());
         if (own.isEmpty()
                 || (newcomer
-                        && holderIndices(plan.getTerms()).contains(own.get(0).index()))) {
+                        && holderIndices(plan.getTerms()).contains(own.getFirst().index()))) {
             return List.of();
         }
         ShareRefusal.unless(
-                plan.getGeneration() > own.get(0).generation() && own.get(0).index() == index(plan, self),
+                plan.getGeneration() > own.getFirst().generation() && own.getFirst().index() == index(plan, self),
                 newcomer
                         ? "it cannot store the new key share together with its old share; stop that member, and"
                                 + " replace "
@@ -442,7 +441,7 @@ final class Resharing {
                         () -> attempt =
                                 attempt.filter(one -> !(one.coordinator.equals(caller) && one.plan.equals(plan))),
                         context.files())
-                .thenCompose(forgotten -> file.shares().size() < 2
+                .thenCompose(_ -> file.shares().size() < 2
                         ? CompletableFuture.completedFuture(Reply.newBuilder())
                         : survey(file, survey -> {
                             cleanUp(file, survey);
@@ -488,6 +487,6 @@ final class Resharing {
                         .map(one -> partners.call(one, Call.newBuilder().setReshare(step), deadline)
                                 .thenAccept(reply -> replies.put(one, reply)))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> replies);
+                .thenApply(_ -> replies);
     }
 }
