@@ -82,58 +82,60 @@ final class AuditEvents {
             }
             chain.noteLogIndex(index);
             Command command = entry.command();
-            if (command instanceof Command.Noop) {
-                return;
-            }
             ObjectNode fields = fields().put("index", index)
                     .put("term", term)
                     .put("command", command.getClass().getSimpleName().toLowerCase(Locale.ROOT));
-            if (command instanceof Command.Reserve reserve && answer instanceof Answer.Decided decided) {
-                Reservation asked = reserve.reservation();
-                key(fields, reserve.key());
-                position(fields, asked.at());
-                decision(fields, decided.decision());
-                payload(fields, asked.signBytes());
-                chain.append("applied", fields);
-                if (isConflict(decided.decision())) {
-                    new Conflict(reserve.key(), Optional.empty(), OptionalLong.of(index), asked, reserved)
-                            .write(chain, alarm);
-                }
-                return;
-            }
-            if (command instanceof Command.Guess guess) {
-                key(fields, guess.key());
-                position(fields, guess.guess().at());
-                payload(fields, guess.signBytes());
-                chain.append("applied", fields.put("taken", answer.equals(new Answer.Guessed(true))));
-                return;
-            }
-            if (command instanceof Command.Return ended) {
-                key(fields, ended.key());
-                position(fields, ended.guess().at());
-                chain.append("applied", fields.put("ended", answer.equals(new Answer.Returned(true))));
-                return;
-            }
-            // Also fit for commands that later versions add: the encoded entry is complete, and the text says most of
-            // it.
             if (command instanceof Command.OnKey onKey) {
                 key(fields, onKey.key());
             }
-            if (command instanceof Command.Rotate rotate) {
-                fields.put("successor", name(rotate.successor()));
-            } else if (command instanceof Command.Define define) {
-                // The first line is the statement, and the second its signature.
-                fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
+            switch (command) {
+                case Command.Noop _ -> {}
+                case Command.Reserve reserve when answer instanceof Answer.Decided(Decision decision) -> {
+                    Reservation asked = reserve.reservation();
+                    position(fields, asked.at());
+                    decision(fields, decision);
+                    payload(fields, asked.signBytes());
+                    chain.append("applied", fields);
+                    if (isConflict(decision)) {
+                        new Conflict(reserve.key(), Optional.empty(), OptionalLong.of(index), asked, reserved)
+                                .write(chain, alarm);
+                    }
+                }
+                case Command.Guess guess -> {
+                    position(fields, guess.guess().at());
+                    payload(fields, guess.signBytes());
+                    chain.append("applied", fields.put("taken", answer.equals(new Answer.Guessed(true))));
+                }
+                case Command.Return ended -> {
+                    position(fields, ended.guess().at());
+                    chain.append("applied", fields.put("ended", answer.equals(new Answer.Returned(true))));
+                }
+                case Command.Enrol enrol -> {
+                    fields.put("enrolment", enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
+                    chain.append("applied", withEntry(fields, entry, answer));
+                }
+                case Command.Rotate rotate -> {
+                    fields.put("successor", name(rotate.successor()));
+                    chain.append("applied", withTextAndEntry(fields, entry, answer));
+                }
+                case Command.Define define -> {
+                    // The first line is the statement, and the second its signature.
+                    fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
+                    chain.append("applied", withTextAndEntry(fields, entry, answer));
+                }
+                case Command.Reserve _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Seal _, Command.Unseal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ ->
+                        chain.append("applied", withTextAndEntry(fields, entry, answer));
             }
-            if (command instanceof Command.Enrol enrol) {
-                fields.put("enrolment", enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
-            } else {
-                fields.put("text", text(plain(command)));
-            }
-            fields.put("answer", text(plain(answer)))
-                    .put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
-            chain.append("applied", fields);
         };
+    }
+
+    /** Fits every command: the encoded entry is complete, and the text says most of it. */
+    private static ObjectNode withTextAndEntry(ObjectNode fields, Entry entry, Answer answer) {
+        return withEntry(fields.put("text", text(plain(entry.command()))), entry, answer);
+    }
+
+    private static ObjectNode withEntry(ObjectNode fields, Entry entry, Answer answer) {
+        return fields.put("answer", text(plain(answer))).put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
     }
 
     /** As text, without the object identities that some texts contain. */
@@ -389,18 +391,12 @@ final class AuditEvents {
     private record Proposed(BlockId block, Instant time, OptionalLong polRound, BlockId blob) {
         /** Empty for anything other than a vote or a proposal. */
         static Optional<Proposed> of(ByteString signBytes) {
-            return CanonicalMessage.parse(signBytes).flatMap(message -> {
-                if (message instanceof CanonicalVote vote) {
-                    return Optional.of(
-                            new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
-                }
-                return message instanceof CanonicalProposal proposal
-                        ? Optional.of(new Proposed(
-                                proposal.blockId(),
-                                proposal.timestamp(),
-                                OptionalLong.of(proposal.polRound()),
-                                proposal.blobId()))
-                        : Optional.empty();
+            return CanonicalMessage.parse(signBytes).flatMap(message -> switch (message) {
+                case CanonicalVote vote ->
+                        Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
+                case CanonicalProposal proposal -> Optional.of(new Proposed(
+                        proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound()), proposal.blobId()));
+                case CanonicalMessage.CanonicalExtension _ -> Optional.empty();
             });
         }
 
@@ -481,12 +477,12 @@ final class AuditEvents {
     }
 
     private static void decision(ObjectNode to, Decision decision) {
-        if (decision instanceof Decision.Refuse refuse) {
-            to.put("decision", "refuse")
-                    .put("reason", refuse.reason().name().toLowerCase(Locale.ROOT))
-                    .put("last", refuse.last().toString());
-        } else {
-            to.put("decision", decision instanceof Decision.Reserve ? "reserve" : "reuse");
+        switch (decision) {
+            case Decision.Reserve _ -> to.put("decision", "reserve");
+            case Decision.Reuse _ -> to.put("decision", "reuse");
+            case Decision.Refuse(RefusalReason reason, HeightRoundStep last) -> to.put("decision", "refuse")
+                    .put("reason", reason.name().toLowerCase(Locale.ROOT))
+                    .put("last", last.toString());
         }
     }
 
@@ -507,31 +503,29 @@ final class AuditEvents {
 
     /** Takes the fields out of a request, even out of one that no rule would accept. */
     private static Consumer<ObjectNode> asked(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote asked) {
-            Vote vote = asked.vote();
-            int type = vote.messageType();
-            Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
-            return asked(
-                    vote.height(),
-                    vote.round(),
-                    type == step.messageType() ? step.toString() : "type " + type,
-                    vote.blockId());
-        }
-        if (request instanceof PrivvalRequest.SignProposal asked) {
-            Proposal proposal = asked.proposal();
-            return asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
-        }
-        if (request instanceof PrivvalRequest.SignRawBytes raw) {
-            String uniqueId = cut(raw.uniqueId(), MAX_NAME);
-            int size = raw.rawBytes().size();
-            String sha256 = Sha256.hex(raw.rawBytes().toByteArray());
-            return to -> to.put("request", "rawbytes")
-                    .put("unique_id", uniqueId)
-                    .put("bytes", size)
-                    .put("sha256", sha256);
-        }
-        String kind = request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
-        return to -> to.put("request", kind);
+        return switch (request) {
+            case PrivvalRequest.SignVote(_, Vote vote, _) -> {
+                int type = vote.messageType();
+                Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
+                yield asked(
+                        vote.height(), vote.round(), type == step.messageType() ? step.toString() : "type " + type, vote.blockId());
+            }
+            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
+                    asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
+            case PrivvalRequest.SignRawBytes raw -> {
+                String uniqueId = cut(raw.uniqueId(), MAX_NAME);
+                int size = raw.rawBytes().size();
+                String sha256 = Sha256.hex(raw.rawBytes().toByteArray());
+                yield to -> to.put("request", "rawbytes")
+                        .put("unique_id", uniqueId)
+                        .put("bytes", size)
+                        .put("sha256", sha256);
+            }
+            case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ -> {
+                String kind = request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+                yield to -> to.put("request", kind);
+            }
+        };
     }
 
     private static Consumer<ObjectNode> asked(long height, int round, String step, BlockId block) {

@@ -84,8 +84,7 @@ final class LedgerWalk {
     }
 
     private void apply(Entry entry, long index) {
-        if (index > committed
-                && (entry.command() instanceof Command.Resume || entry.command() instanceof Command.Unseal)) {
+        if (index > committed && lifts(entry.command())) {
             ledger.keys().forEach(key -> notLifted.merge(key.key(), of(key), SeenKey::mergedWith));
         }
         Transition transition = ledger.apply(entry, index);
@@ -94,13 +93,7 @@ final class LedgerWalk {
         if (whole && refused(transition.answer())) {
             return;
         }
-        if (entry.command() instanceof Command.Define define) {
-            definitions.add(define.signed());
-        } else if (entry.command() instanceof Command.Reserve reserve) {
-            votes.add(reserve.reservation().signBytes());
-        } else if (entry.command() instanceof Command.Guess guess) {
-            votes.add(guess.signBytes());
-        }
+        keepSigned(entry.command());
         positionOf(entry.command()).ifPresent(this::see);
         transition.moved().ifPresent(move -> see(at(move.key(), move.at())));
         if (!whole) {
@@ -108,58 +101,62 @@ final class LedgerWalk {
         }
     }
 
+    /** Whether the command ends a seal or a pause. */
+    private static boolean lifts(Command command) {
+        return switch (command) {
+            case Command.Resume _, Command.Unseal _ -> true;
+            case Command.Noop _, Command.Reserve _, Command.Guess _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Define _, Command.Rotate _, Command.Seal _, Command.Pause _, Command.FinalizeUpgrade _ -> false;
+        };
+    }
+
+    /** Keeps the definition or the sign bytes that a command carries. */
+    private void keepSigned(Command command) {
+        switch (command) {
+            case Command.Define define -> definitions.add(define.signed());
+            case Command.Reserve reserve -> votes.add(reserve.reservation().signBytes());
+            case Command.Guess guess -> votes.add(guess.signBytes());
+            case Command.Noop _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Rotate _, Command.Seal _, Command.Unseal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ -> {}
+        }
+    }
+
     /** Also notes seals, rotations and pauses. Called after a gap, when the ledger may not know their keys. */
     private void stopped(Command command) {
-        if (command instanceof Command.Seal seal) {
-            see(new SeenKey(seal.key(), HeightRoundStep.ZERO, true, Optional.empty()));
-        }
-        if (command instanceof Command.Rotate rotate) {
-            HeightRoundStep reached =
-                    seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
-            see(new SeenKey(rotate.key(), reached, true, Optional.empty()));
-            see(at(rotate.successorId(), reached));
-        }
-        if (command instanceof Command.Pause pause) {
-            List.copyOf(seen.values()).stream()
+        switch (command) {
+            case Command.Seal(KeyId key) -> see(new SeenKey(key, HeightRoundStep.ZERO, true, Optional.empty()));
+            case Command.Rotate rotate -> {
+                HeightRoundStep reached =
+                        seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
+                see(new SeenKey(rotate.key(), reached, true, Optional.empty()));
+                see(at(rotate.successorId(), reached));
+            }
+            case Command.Pause pause -> List.copyOf(seen.values()).stream()
                     .filter(key -> pause.keys().includes(key.key()))
                     .forEach(key -> see(new SeenKey(key.key(), key.highest(), false, Optional.of(pause.pause()))));
+            case Command.Noop _, Command.Reserve _, Command.Guess _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Define _, Command.Unseal _, Command.Resume _, Command.FinalizeUpgrade _ -> {}
         }
     }
 
     private static boolean refused(Answer answer) {
-        if (answer instanceof Answer.Decided decided) {
-            return decided.decision() instanceof Decision.Refuse;
-        }
-        if (answer instanceof Answer.Defined defined) {
-            return !defined.taken();
-        }
-        if (answer instanceof Answer.Guessed guessed) {
-            return !guessed.taken();
-        }
-        return answer instanceof Answer.Refused || answer instanceof Answer.EnrolmentRefused;
+        return switch (answer) {
+            case Answer.Decided(Decision decision) -> decision instanceof Decision.Refuse;
+            case Answer.Defined(boolean taken) -> !taken;
+            case Answer.Guessed(boolean taken) -> !taken;
+            case Answer.Refused _, Answer.EnrolmentRefused _ -> true;
+            case Answer.Done _, Answer.Returned _, Answer.Enrolled _, Answer.Raised _, Answer.Lowered _, Answer.Sealed _, Answer.Rotated _, Answer.Confirmed _, Answer.Unsealed _, Answer.Pauses _, Answer.Upgraded _ -> false;
+        };
     }
 
     /** The position in a command itself, whatever the state before it was. */
     private static Optional<SeenKey> positionOf(Command command) {
-        if (command instanceof Command.Reserve reserve) {
-            return Optional.of(at(reserve.key(), reserve.reservation().at()));
-        }
-        if (command instanceof Command.Guess guess) {
-            return Optional.of(at(guess.key(), guess.guess().at()));
-        }
-        if (command instanceof Command.Enrol enrol) {
-            return Optional.of(at(enrol.key(), enrol.enrolment().mark()));
-        }
-        if (command instanceof Command.Raise raise) {
-            return Optional.of(at(raise.key(), raise.floor().at()));
-        }
-        if (command instanceof Command.Confirm confirm) {
-            return Optional.of(at(confirm.key(), HeightRoundStep.endOf(confirm.height())));
-        }
-        if (command instanceof Command.Unseal unseal) {
-            return Optional.of(at(unseal.key(), unseal.floor().at()));
-        }
-        return Optional.empty();
+        return switch (command) {
+            case Command.Reserve reserve -> Optional.of(at(reserve.key(), reserve.reservation().at()));
+            case Command.Guess guess -> Optional.of(at(guess.key(), guess.guess().at()));
+            case Command.Enrol enrol -> Optional.of(at(enrol.key(), enrol.enrolment().mark()));
+            case Command.Raise raise -> Optional.of(at(raise.key(), raise.floor().at()));
+            case Command.Confirm confirm -> Optional.of(at(confirm.key(), HeightRoundStep.endOf(confirm.height())));
+            case Command.Unseal unseal -> Optional.of(at(unseal.key(), unseal.floor().at()));
+            case Command.Noop _, Command.Return _, Command.Lower _, Command.Distrust _, Command.Define _, Command.Rotate _, Command.Seal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ -> Optional.empty();
+        };
     }
 
     /** Includes signatures above a mark that was lowered later. */
