@@ -82,11 +82,12 @@ public final class ChainsFile {
 
     /** @throws CommandException with every problem of the file, and its line and column */
     public static List<Chain> read(Path file) {
-        ConfigurationReading reading = ConfigurationFile.read(file, ChainsFile::tables);
-        if (reading instanceof ConfigurationReading.OfChains valid) {
-            return valid.chains();
-        }
-        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) reading).problems()));
+        return switch (ConfigurationFile.read(file, ChainsFile::tables)) {
+            case ConfigurationReading.OfChains(List<Chain> chains) -> chains;
+            case ConfigurationReading.Invalid invalid -> throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Valid _, ConfigurationReading.OfRelay _, ConfigurationReading.OfTmkms _ ->
+                    throw new IllegalStateException("not read as a file of chains");
+        };
     }
 
     private static ConfigurationReading tables(TomlTable toml, Reading reading) {

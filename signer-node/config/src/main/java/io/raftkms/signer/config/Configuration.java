@@ -325,10 +325,11 @@ public record Configuration(
             }
             return Optional.of(keys.stream()
                     .map(Entry::value)
-                    .filter(key ->
-                            (key instanceof SoftsignSettings file && file.path().equals(path))
-                                    || (key instanceof ThresholdSettings share
-                                            && share.path().equals(path)))
+                    .filter(key -> switch (key) {
+                        case SoftsignSettings file -> file.path().equals(path);
+                        case ThresholdSettings share -> share.path().equals(path);
+                        case KeySettings.DeviceSettings _ -> false;
+                    })
                     .map(KeySettings::name)
                     .findFirst()
                     .orElse(path.toString()));

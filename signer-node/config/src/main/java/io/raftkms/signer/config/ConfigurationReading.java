@@ -1,5 +1,6 @@
 package io.raftkms.signer.config;
 
+import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
@@ -11,6 +12,28 @@ import java.util.List;
 public sealed interface ConfigurationReading {
     /** The YubiHSMs that commands can reach, also those without a key for the member. */
     List<YubiHsmAccess> yubiHsms();
+
+    /**
+     * Returns this reading of a member's file if the file can be used.
+     *
+     * @param refusal creates the exception for the problems of the file
+     */
+    default <X extends Exception> Valid requireMember(Function<List<Problem>, X> refusal) throws X {
+        return switch (this) {
+            case Valid valid -> valid;
+            case Invalid invalid -> throw refusal.apply(invalid.problems());
+            case OfRelay _, OfChains _, OfTmkms _ -> throw new IllegalStateException("not read as a member's file");
+        };
+    }
+
+    /** Like {@link #requireMember}, for the reading of a relay's file. */
+    default <X extends Exception> OfRelay requireRelay(Function<List<Problem>, X> refusal) throws X {
+        return switch (this) {
+            case OfRelay relay -> relay;
+            case Invalid invalid -> throw refusal.apply(invalid.problems());
+            case Valid _, OfChains _, OfTmkms _ -> throw new IllegalStateException("not read as a relay's file");
+        };
+    }
 
     /**
      * The file can be used.

@@ -92,10 +92,12 @@ public final class TmkmsFile {
     public static TmkmsFile read(Path file) {
         ConfigurationReading read = ConfigurationFile.read(
                 file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading, toml)));
-        if (read instanceof ConfigurationReading.OfTmkms valid) {
-            return valid.file();
-        }
-        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) read).problems()));
+        return switch (read) {
+            case ConfigurationReading.OfTmkms(TmkmsFile tmkms) -> tmkms;
+            case ConfigurationReading.Invalid invalid -> throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Valid _, ConfigurationReading.OfRelay _, ConfigurationReading.OfChains _ ->
+                    throw new IllegalStateException("not read as a file of tmkms");
+        };
     }
 
     public Path home() {

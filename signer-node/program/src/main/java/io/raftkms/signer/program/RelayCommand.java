@@ -220,10 +220,7 @@ public final class RelayCommand extends BaseCommand {
                             + " relay's configuration file with -c. To create a relay's home, use `"
                             + Remedy.named("relay init") + "` or `" + Remedy.named("cluster relay add") + "`");
         }
-        ConfigurationReading reading = ConfigurationFile.readRelay(file);
-        if (reading instanceof ConfigurationReading.Invalid invalid) {
-            throw new CommandException(Problem.failures(file, invalid.problems()));
-        }
-        return (ConfigurationReading.OfRelay) reading;
+        return ConfigurationFile.readRelay(file)
+                .requireRelay(problems -> new CommandException(Problem.failures(file, problems)));
     }
 }

@@ -37,7 +37,7 @@ public final class AnswerHistory {
             return switch (outcome) {
                 case SIGNED -> took.compareTo(LATE) > 0 ? new Counts(0, 1, 0, 0) : new Counts(1, 0, 0, 0);
                 case REFUSED -> new Counts(0, 0, 0, 1);
-                default -> new Counts(0, 0, 1, 0);
+                case SILENT, DROPPED, PUBLIC_KEY, PONG -> new Counts(0, 0, 1, 0);
             };
         }
 

@@ -234,7 +234,13 @@ public final class SoftsignCommand extends CommandGroup {
 
         @Override
         void run() throws KeyFaultException {
-            if (format == Form.HORCRUX) {
+            switch (format) {
+                case HORCRUX -> exportShard();
+                case JSON, AMINO -> exportKey();
+            }
+        }
+
+        private void exportShard() throws KeyFaultException {
                 print(
                         "exported " + in + " into " + out
                                 + ". The share's number is the cosigner's shardID. Two signers"
@@ -243,8 +249,9 @@ public final class SoftsignCommand extends CommandGroup {
                                 + ", and import its state file on every cosigner",
                         out,
                         ShardExport.write(in, out));
-                return;
-            }
+                }
+
+                private void exportKey() throws KeyFaultException {
             print(
                     "exported " + in + " into " + out
                             + ". Two signers with the same key can double-sign. Before you start the node, run "

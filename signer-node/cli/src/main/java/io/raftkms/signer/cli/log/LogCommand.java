@@ -1,5 +1,18 @@
 package io.raftkms.signer.cli.log;
 
+import io.raftkms.consensus.ledger.Command.Noop;
+import io.raftkms.consensus.ledger.Command.FinalizeUpgrade;
+import io.raftkms.consensus.ledger.Command.Resume;
+import io.raftkms.consensus.ledger.Command.Pause;
+import io.raftkms.consensus.ledger.Command.Unseal;
+import io.raftkms.consensus.ledger.Command.Seal;
+import io.raftkms.consensus.ledger.Command.Rotate;
+import io.raftkms.consensus.ledger.Command.Define;
+import io.raftkms.consensus.ledger.Command.Distrust;
+import io.raftkms.consensus.ledger.Command.Confirm;
+import io.raftkms.consensus.ledger.Command.Lower;
+import io.raftkms.consensus.ledger.Command.Raise;
+import io.raftkms.consensus.ledger.Command.Return;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command.Enrol;
 import io.raftkms.consensus.ledger.Command.Guess;
@@ -177,21 +190,23 @@ public final class LogCommand extends CommandGroup {
                     return plain(entry.at(), kind, null, entry.unknown().orElse(null));
                 }
                 int version = entry.entry().get().version();
-                Object command = entry.entry().get().command();
-                if (command instanceof Reserve reserve) {
-                    Reservation reserved = reserve.reservation();
-                    return of(entry, "reserve", reserve.key(), reserved.at(), hex(reserved.signBytes()), null);
-                }
-                if (command instanceof Guess guess) {
-                    String detail = "made by " + guess.guess().member();
-                    return of(entry, "guess", guess.key(), guess.guess().at(), hex(guess.signBytes()), detail);
-                }
-                if (command instanceof Enrol enrol) {
-                    String detail = enrol.enrolment() + (enrol.paused() ? ", paused" : "");
-                    return of(entry, "enrol", enrol.key(), enrol.enrolment().mark(), null, detail);
-                }
-                String kind = command.getClass().getSimpleName().toLowerCase(Locale.ROOT);
-                return plain(entry.at(), kind, version, kind.equals("noop") ? null : command.toString());
+                var command = entry.entry().get().command();
+                return switch (command) {
+                    case Reserve(KeyId key, Reservation reserved, _) -> of(entry, "reserve", key, reserved.at(), hex(reserved.signBytes()), null);
+                    case Guess guess -> {
+                        String detail = "made by " + guess.guess().member();
+                        yield of(entry, "guess", guess.key(), guess.guess().at(), hex(guess.signBytes()), detail);
+                    }
+                    case Enrol enrol -> {
+                        String detail = enrol.enrolment() + (enrol.paused() ? ", paused" : "");
+                        yield of(entry, "enrol", enrol.key(), enrol.enrolment().mark(), null, detail);
+                    }
+                    case Noop _ -> plain(entry.at(), "noop", version, null);
+                    case Return _, Raise _, Lower _, Confirm _, Distrust _, Define _, Rotate _, Seal _, Unseal _, Pause _, Resume _, FinalizeUpgrade _ -> {
+                        String kind = command.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+                        yield plain(entry.at(), kind, version, command.toString());
+                    }
+                };
             }
 
             private static Entry plain(LogPosition at, String kind, Integer version, String detail) {

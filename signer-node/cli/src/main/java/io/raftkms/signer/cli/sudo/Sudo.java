@@ -166,16 +166,18 @@ public final class Sudo {
     }
 
     private static Grant.Kind kind(PathRole role, Path path, int owner) {
-        if (role == PathRole.OUTPUT) {
-            return Grant.Kind.WRITE;
-        }
-        if (role == PathRole.KEY_OUTPUT) {
-            return Grant.Kind.WRITE_KEY;
-        }
-        boolean ownerWrote = Stream.of(path, path.resolve("tmkms.toml"), path.resolve("config.yaml"))
+        return switch (role) {
+            case OUTPUT -> Grant.Kind.WRITE;
+            case KEY_OUTPUT -> Grant.Kind.WRITE_KEY;
+            case INDEX -> ownerWrote(path, owner) ? Grant.Kind.READ : Grant.Kind.READ_ANY;
+            case HOME, DATA, INPUT -> Grant.Kind.READ;
+        };
+    }
+
+    private static boolean ownerWrote(Path index, int owner) {
+        return Stream.of(index, index.resolve("tmkms.toml"), index.resolve("config.yaml"))
                 .flatMap(file -> Inode.find(file).stream())
                 .anyMatch(inode -> inode.uid() == owner);
-        return role == PathRole.INDEX && !ownerWrote ? Grant.Kind.READ_ANY : Grant.Kind.READ;
     }
 
     private static boolean isControlled(Path path, int owner, Set<Integer> groups) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -104,12 +105,13 @@ public final class ConfirmCommands implements RouteGroup {
         Optional<KeyState> state = member.ledger().key(key);
         Plan plan = plan(key, state);
         Optional<String> progress = confirmations.progress(key);
-        if (plan instanceof Plan.Refuse refuse) {
+        boolean confirmed = switch (plan) {
+            case Plan.Done _ -> true;
             // After an alarm, the progress says what has paused the key.
-            throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
+            case Plan.Refuse refuse -> throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
                     .orElseGet(refuse::toException);
-        }
-        boolean confirmed = plan instanceof Plan.Done;
+            case Plan.Wait _, Plan.Ask _, Gate.Cleared _ -> false;
+        };
         return new ConfirmReport(
                 key.chainId(),
                 key.publicKey().hex(),

@@ -197,18 +197,25 @@ public final class ExportCommands implements RouteGroup {
     }
 
     private CompletableFuture<ExportReport> sealed(KeyId key, ExportFormat format, boolean already) {
-        if (format == ExportFormat.BUNDLE) {
-            return CompletableFuture.completedFuture(bundle(key, already));
-        }
-        SealedFile file = member.ledger()
+        return switch (format) {
+            case BUNDLE -> CompletableFuture.completedFuture(bundle(key, already));
+            case TMKMS -> {
+                SealedFile file = sealedFile(key);
+                yield CompletableFuture.completedFuture(report(key, format, file, already, file.tmkms()));
+            }
+            case FILEPV, AMINO -> forNode(key, format, sealedFile(key), already);
+        };
+    }
+
+    private SealedFile sealedFile(KeyId key) {
+        return member.ledger()
                 .key(key)
                 .filter(KeyState::sealed)
                 .map(SealedFile::of)
-                .orElseThrow(() ->
-                        new CommandException(MessageCode.EXPORT_REFUSED, "the key was unsealed during the export"));
-        if (format == ExportFormat.TMKMS) {
-            return CompletableFuture.completedFuture(report(key, format, file, already, file.tmkms()));
-        }
+                .orElseThrow(() -> new CommandException(MessageCode.EXPORT_REFUSED, "the key was unsealed during the export"));
+    }
+
+    private CompletableFuture<ExportReport> forNode(KeyId key, ExportFormat format, SealedFile file, boolean already) {
         if (file.signBytes().isEmpty()) {
             return CompletableFuture.completedFuture(
                     report(key, format, file, already, file.nodeFile(format, Optional.empty())));

@@ -280,14 +280,14 @@ public final class LedgerCommands implements RouteGroup {
     }
 
     private CompletableFuture<Answer> append(Command command) {
-        return member.submit(command).thenApply(outcome -> {
-            if (outcome instanceof Submission.NoOutcome none) {
+        return member.submit(command).thenApply(outcome -> switch (outcome) {
+            case Submission.Applied applied -> applied.answer();
+            case Submission.NoOutcome none -> {
                 if (none.neverAppended()) {
                     requireLeader(); // a handover may have begun since the command was checked
-                }
+                        }
                 throw new CommandException(MessageCode.OUTCOME_UNKNOWN, none.reason());
             }
-            return ((Submission.Applied) outcome).answer();
         });
     }
 

@@ -125,26 +125,32 @@ final class PreviousRelease {
         CompletableFuture<?> enrolled;
         if (raise.isPresent() && cleared.commands().size() == 1) {
             enrolled = CompletableFuture.completedFuture(null);
-        } else if (intent.claim() instanceof Claim.FromFiles given) {
-            byte[] file = planned.file().orElseThrow().content();
-            ImportRequest request = new ImportRequest(
-                    id, key, file, false, given.mayRaise(), intent.has(Statement.NEVER_USED_ELSEWHERE));
-            enrolled = CommandForwarding.ask(member, leader, AdminRoute.IMPORT, request, LIMIT);
-        } else if (intent.claim() instanceof Claim.ChainHeight) {
-            // That release takes only whole heights here, so a position within a height needs a raise.
-            HeightRoundStep at = planned.result().orElseThrow().mark().position();
-            boolean nodeConfirms = first instanceof Command.Enrol enrol && !enrol.withoutFile();
-            ImportRequest request = ImportRequest.withoutFile(id, key, at.nextHeight() - 1, nodeConfirms);
-            enrolled = CommandForwarding.ask(member, leader, AdminRoute.IMPORT, request, LIMIT);
-            raise = Optional.of(RaiseRequest.of(id, key, at, false)).filter(any -> !at.endsHeight());
         } else {
-            Enrolment enrolment = ((Command.Enrol) first).enrolment();
-            HeightRoundStep at = enrolment.mark();
-            EnrolRequest request = enrolment instanceof Enrolment.NewChain chain
-                    ? EnrolRequest.newChain(id, key, chain.initialHeight())
-                    : new EnrolRequest(
-                            id, key, null, at.height(), at.round(), at.step().toString());
-            enrolled = CommandForwarding.ask(member, leader, AdminRoute.INIT, request, LIMIT);
+            switch (intent.claim()) {
+                case Claim.FromFiles given -> {
+                    byte[] file = planned.file().orElseThrow().content();
+                    ImportRequest request = new ImportRequest(
+                            id, key, file, false, given.mayRaise(), intent.has(Statement.NEVER_USED_ELSEWHERE));
+                    enrolled = CommandForwarding.ask(member, leader, AdminRoute.IMPORT, request, LIMIT);
+                }
+                case Claim.ChainHeight _ -> {
+                    // That release takes only whole heights here, so a position within a height needs a raise.
+                    HeightRoundStep at = planned.result().orElseThrow().mark().position();
+                    boolean nodeConfirms = first instanceof Command.Enrol enrol && !enrol.withoutFile();
+                    ImportRequest request = ImportRequest.withoutFile(id, key, at.nextHeight() - 1, nodeConfirms);
+                    enrolled = CommandForwarding.ask(member, leader, AdminRoute.IMPORT, request, LIMIT);
+                    raise = Optional.of(RaiseRequest.of(id, key, at, false)).filter(any -> !at.endsHeight());
+                }
+                case Claim.FirstMark _, Claim.HigherMark _, Claim.Resumption _, Claim.Inheritance _ -> {
+                    Enrolment enrolment = ((Command.Enrol) first).enrolment();
+                    HeightRoundStep at = enrolment.mark();
+                    EnrolRequest request = switch (enrolment) {
+                        case Enrolment.NewChain(long initialHeight) -> EnrolRequest.newChain(id, key, initialHeight);
+                        case Enrolment.Floor _ -> new EnrolRequest(id, key, null, at.height(), at.round(), at.step().toString());
+                    };
+                    enrolled = CommandForwarding.ask(member, leader, AdminRoute.INIT, request, LIMIT);
+                }
+            }
         }
         return raise.<CompletableFuture<?>>map(request -> enrolled.thenCompose(
                         done -> CommandForwarding.ask(member, leader, AdminRoute.RAISE, request, LIMIT)))

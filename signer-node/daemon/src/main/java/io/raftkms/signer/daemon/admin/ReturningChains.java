@@ -180,23 +180,27 @@ public record ReturningChains(
             Facts facts = facts(key);
             ChainProbe chain =
                     read.computeIfAbsent(facts.old().key(), id -> Arguments.usage(() -> probes.apply(id, rpc)));
-            Plan plan = RecoveryRule.plan(facts, chain);
-            if (plan instanceof Gate.Cleared cleared) {
-                // A read takes time, and a pause that came meanwhile must not be lifted.
-                if (RecoveryRule.plan(facts(key), chain) instanceof Gate.Cleared again
-                        && again.commands().equals(cleared.commands())) {
-                    submit(facts.old().key(), again);
+            switch (RecoveryRule.plan(facts, chain)) {
+                case Gate.Cleared cleared -> {
+                    // A read takes time, and a pause that came meanwhile must not be lifted.
+                    if (RecoveryRule.plan(facts(key), chain) instanceof Gate.Cleared again && again.commands().equals(cleared.commands())) {
+                        submit(facts.old().key(), again);
+                    }
                 }
-            } else if (plan instanceof Plan.Ask ask) {
-                String warnings = ask.warnings().isEmpty() ? null : String.join("; ", ask.warnings());
-                return line(facts, ReturnReport.ASKED, ask.height(), warnings, Advice.NONE);
-            } else if (plan instanceof Plan.Wait wait) {
-                return down(facts, wait.reason(), true);
-            } else if (plan instanceof Plan.Refuse refuse) {
-                return down(facts, withNextKey(key, facts, refuse.failure()), false);
-            } else {
-                confirmations.accept(facts.old().key(), rpc);
-                return returned(facts, chain);
+                case Plan.Ask ask -> {
+                    String warnings = ask.warnings().isEmpty() ? null : String.join("; ", ask.warnings());
+                    return line(facts, ReturnReport.ASKED, ask.height(), warnings, Advice.NONE);
+                }
+                case Plan.Wait(Failure reason) -> {
+                    return down(facts, reason, true);
+                }
+                case Plan.Refuse(Failure failure) -> {
+                    return down(facts, withNextKey(key, facts, failure), false);
+                }
+                case Plan.Done _ -> {
+                    confirmations.accept(facts.old().key(), rpc);
+                    return returned(facts, chain);
+                }
             }
         }
         return down(facts(key), Failure.of(MessageCode.RECOVERY_REFUSED, "the mark keeps changing"), false);

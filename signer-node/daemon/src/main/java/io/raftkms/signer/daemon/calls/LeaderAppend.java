@@ -38,7 +38,10 @@ public record LeaderAppend<C extends Command>(
             return CompletableFuture.completedFuture(AppendReply.NOT_TAKEN);
         }
         return member.submit(command).thenApply(outcome -> {
-            Answer answer = outcome instanceof Submission.Applied applied ? applied.answer() : null;
+            Answer answer = switch (outcome) {
+                case Submission.Applied applied -> applied.answer();
+                case Submission.NoOutcome _ -> null;
+            };
             return new AppendReply(
                     taken.test(answer), answer instanceof Answer.Refused refused ? refused.reason() : null);
         });

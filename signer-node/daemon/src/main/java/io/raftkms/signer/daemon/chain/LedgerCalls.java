@@ -69,12 +69,10 @@ final class LedgerCalls {
     /** @throws IOException if the outcome is unknown */
     Answer submit(Command command) throws IOException, InterruptedException {
         try {
-            Submission outcome = member.submit(command).get(LIMIT_SECONDS, TimeUnit.SECONDS);
-            if (outcome instanceof Submission.Applied applied) {
-                return applied.answer();
-            }
-            String reason = ((Submission.NoOutcome) outcome).reason();
-            throw new IOException("the cluster did not confirm an entry: " + reason);
+            return switch (member.submit(command).get(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+                case Submission.Applied applied -> applied.answer();
+                case Submission.NoOutcome none -> throw new IOException("the cluster did not confirm an entry: " + none.reason());
+            };
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the cluster did not confirm an entry in time", e);
         }

@@ -304,14 +304,14 @@ final class MarkConfirmation {
         NewestBlock block = new NewestBlock(sighting.newest(), Instant.EPOCH);
         var outcome =
                 ConfirmationRule.decide(state, witnessedAttempt(), block, List.of(sighting.vote()), clock.instant());
-        if (outcome instanceof ConfirmationRule.Alarm alarm && !state.pausedForSecondSigner()) {
-            return complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
-        }
-        // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes.
-        if (outcome instanceof ConfirmationRule.Raise raise && state.lowering().isEmpty()) {
-            return complete ? Optional.of(raiseToChain(raise)) : judgeWithCompleteLedger(sighting);
-        }
-        return Optional.empty();
+        return switch (outcome) {
+            case ConfirmationRule.Alarm alarm when !state.pausedForSecondSigner() ->
+                    complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
+            // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes.
+            case ConfirmationRule.Raise raise when state.lowering().isEmpty() ->
+                    complete ? Optional.of(raiseToChain(raise)) : judgeWithCompleteLedger(sighting);
+            case ConfirmationRule.Alarm _, ConfirmationRule.Raise _, ConfirmationRule.Confirm _, ConfirmationRule.Wait _ -> Optional.empty();
+        };
     }
 
     /** A witness cannot put the alarm's first height below that of the nodes that are believed. */
@@ -359,12 +359,16 @@ final class MarkConfirmation {
         }
         var outcome =
                 ConfirmationRule.decide(state(), attempt.orElseThrow(), newest.orElseThrow(), seen, clock.instant());
-        if (outcome instanceof ConfirmationRule.Alarm alarm) {
-            return alarm(alarm);
-        }
-        if (outcome instanceof ConfirmationRule.Raise raise) {
-            return raise(raise);
-        }
+        return switch (outcome) {
+            case ConfirmationRule.Alarm alarm -> alarm(alarm);
+            case ConfirmationRule.Raise raise -> raise(raise);
+            case ConfirmationRule.Confirm _, ConfirmationRule.Wait _ -> confirmOrWait(outcome, block, seen);
+        };
+    }
+
+    /** The witnesses, or a sign of a rollback, can still hold back a confirmation. */
+    private Progress confirmOrWait(ConfirmationRule.Outcome outcome, NodeStatus block, List<SeenVote> seen)
+            throws IOException, InterruptedException {
         Optional<Progress> heard =
                 hearWitnesses(true, outcome instanceof ConfirmationRule.Confirm ? block.height() : 0);
         if (heard.isPresent()) {

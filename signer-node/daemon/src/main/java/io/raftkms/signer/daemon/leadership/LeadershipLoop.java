@@ -120,10 +120,10 @@ public final class LeadershipLoop {
 
     private Decision handle(Event event) {
         Decision decision = decide(event);
-        if (decision instanceof Decision.Ask ask) {
-            ask(ask);
-        } else if (decision instanceof Decision.Move move) {
-            move(move);
+        switch (decision) {
+            case Decision.Ask ask -> ask(ask);
+            case Decision.Move move -> move(move);
+            case Decision.Stay _, Decision.AwaitPrecommit _, Decision.AskWhoSigns _ -> {}
         }
         return decision;
     }
@@ -156,9 +156,10 @@ public final class LeadershipLoop {
         if (decision instanceof Decision.Ask ask) {
             askedNanos.put(ask.cause(), now);
         }
-        if (event instanceof Event.Counted || event instanceof Event.Precommit) {
-            awaited =
-                    decision instanceof Decision.AwaitPrecommit await ? Optional.of(await.busiest()) : Optional.empty();
+        switch (event) {
+            case Event.Counted _, Event.Precommit _ ->
+                    awaited = decision instanceof Decision.AwaitPrecommit await ? Optional.of(await.busiest()) : Optional.empty();
+            case Event.Tick _, Event.Found _, Event.MoreKeys _ -> {}
         }
         return decision;
     }
@@ -209,15 +210,14 @@ public final class LeadershipLoop {
     }
 
     private void move(Decision.Move move) {
-        if (move.cause() == Cause.NO_NODE) {
-            LOG.warn(
-                    "the leader cannot reach any validator node; transferring leadership to {}",
-                    move.to().name());
-        } else if (move.cause() == Cause.REQUESTS) {
-            LOG.info(
-                    "most requests arrive on the links of {}; transferring leadership to it",
-                    move.to().name());
-            placement.followsRequests();
+        switch (move.cause()) {
+            case NO_NODE -> LOG.warn(
+                    "the leader cannot reach any validator node; transferring leadership to {}", move.to().name());
+            case REQUESTS -> {
+                LOG.info("most requests arrive on the links of {}; transferring leadership to it", move.to().name());
+                placement.followsRequests();
+            }
+            case KEYS, WITNESS, UNFIT, NOT_CALLED -> {}
         }
         transfers.to(move.to(), () -> successors.didNotTakeOver(move.to()));
     }

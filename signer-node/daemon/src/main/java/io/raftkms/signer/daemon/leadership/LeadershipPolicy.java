@@ -206,21 +206,21 @@ final class LeadershipPolicy {
         if (facts.leadership().role() != RaftRole.LEADER) {
             return STAY;
         }
-        if (event instanceof Event.Found found) {
-            return moves(facts, found) ? new Decision.Move(found.successor(), found.cause()) : STAY;
-        }
-        if (event instanceof Event.MoreKeys more) {
-            return followKeys(facts.tenure(), more);
-        }
-        if (event instanceof Event.Tick) {
-            for (Cause cause : Cause.values()) {
-                if (isDue(facts, cause)) {
-                    return new Decision.Ask(cause, Optional.empty());
-                }
+        return switch (event) {
+            case Event.Found found -> moves(facts, found) ? new Decision.Move(found.successor(), found.cause()) : STAY;
+            case Event.MoreKeys more -> followKeys(facts.tenure(), more);
+            case Event.Tick _ -> askIfDue(facts);
+            case Event.Counted _, Event.Precommit _ -> followRequests(facts, event);
+        };
+    }
+
+    private static Decision askIfDue(Facts facts) {
+        for (Cause cause : Cause.values()) {
+            if (isDue(facts, cause)) {
+                return new Decision.Ask(cause, Optional.empty());
             }
-            return STAY;
         }
-        return followRequests(facts, event);
+        return STAY;
     }
 
     /** The columns "applies if" and "asks", for the rows that only wait for time to pass. */

@@ -375,12 +375,13 @@ final class ChainLoader {
             String noiseIdentity = null;
             for (ValidatorSettings node : nodes) {
                 try {
-                    Optional<IdentityKey> identity = Optional.empty();
-                    if (node.address() instanceof ValidatorAddress.Tcp) {
-                        identity = Optional.of(identity(node));
-                    } else {
-                        requireFitting(node, key.id(), chain.sharedKey() || nodes.size() == 1);
-                    }
+                    Optional<IdentityKey> identity = switch (node.address()) {
+                        case ValidatorAddress.Tcp _ -> Optional.of(identity(node));
+                        case ValidatorAddress.Unix _ -> {
+                            requireFitting(node, key.id(), chain.sharedKey() || nodes.size() == 1);
+                            yield Optional.empty();
+                        }
+                    };
                     if (node.address().isNoise()) {
                         noiseIdentity = PeerId.of(identity.orElseThrow()).toString();
                     }

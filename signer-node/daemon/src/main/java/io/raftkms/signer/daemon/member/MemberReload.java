@@ -89,12 +89,9 @@ final class MemberReload {
     }
 
     private Configuration configuration() {
-        ConfigurationReading reading = ConfigurationFile.read(started.file());
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return valid.configuration();
-        }
-        List<Problem> problems = ((ConfigurationReading.Invalid) reading).problems();
-        throw refused(Problem.failures(started.file(), problems));
+        return ConfigurationFile.read(started.file())
+                .requireMember(problems -> refused(Problem.failures(started.file(), problems)))
+                .configuration();
     }
 
     private ReloadReport apply(Configuration next) {

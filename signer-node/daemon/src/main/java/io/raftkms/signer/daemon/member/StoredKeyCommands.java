@@ -247,10 +247,8 @@ final class StoredKeyCommands {
 
     private Configuration onDisk() {
         Path file = running().file();
-        ConfigurationReading reading = ConfigurationFile.read(file);
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return valid.configuration();
-        }
-        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) reading).problems()));
+        return ConfigurationFile.read(file)
+                .requireMember(problems -> new CommandException(Problem.failures(file, problems)))
+                .configuration();
     }
 }

@@ -133,15 +133,13 @@ public final class LinkMetrics implements LinkEvents {
 
     /** The value of the label {@code kind}. */
     static String kind(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote vote) {
-            return vote.vote().messageType() == 1 ? "prevote" : "precommit";
-        }
-        if (request instanceof PrivvalRequest.SignProposal) {
-            return "proposal";
-        }
-        return request instanceof PrivvalRequest.PubKey
-                ? "public_key"
-                : request instanceof PrivvalRequest.Ping ? "ping" : "raw";
+        return switch (request) {
+            case PrivvalRequest.SignVote vote -> vote.vote().messageType() == 1 ? "prevote" : "precommit";
+            case PrivvalRequest.SignProposal _ -> "proposal";
+            case PrivvalRequest.PubKey _ -> "public_key";
+            case PrivvalRequest.Ping _ -> "ping";
+            case PrivvalRequest.RawBytes _, PrivvalRequest.SignRawBytes _ -> "raw";
+        };
     }
 
     /** Adds the gauges about these links. */

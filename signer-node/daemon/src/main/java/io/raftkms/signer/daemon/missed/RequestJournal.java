@@ -193,13 +193,12 @@ public final class RequestJournal {
     }
 
     private static @Nullable String code(@Nullable SignatureResult answer) {
-        if (answer instanceof SignatureResult.Refused refused) {
-            return refused.reason().code().word();
-        }
-        if (answer instanceof SignatureResult.Unanswered silent) {
-            return silent.reason().code().word();
-        }
-        return answer == null ? ReasonCode.DEFECT.word() : null;
+        return switch (answer) {
+            case null -> ReasonCode.DEFECT.word();
+            case SignatureResult.Refused refused -> refused.reason().code().word();
+            case SignatureResult.Unanswered silent -> silent.reason().code().word();
+            case SignatureResult.Signed _ -> null;
+        };
     }
 
     static int tag(ConsensusPublicKey key) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import java.util.function.Function;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
@@ -358,14 +359,13 @@ public final class RelayProcess implements AutoCloseable {
             // The new process may have read the files already.
             throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the relay is being updated");
         }
-        ConfigurationReading reading = ConfigurationFile.readRelay(configuration.file());
-        List<Problem> problems = reading instanceof ConfigurationReading.Invalid invalid
-                ? invalid.problems()
-                : ((ConfigurationReading.OfRelay) reading).configuration().mistakes();
-        if (!problems.isEmpty()) {
-            throw new CommandException(Problem.failures(configuration.file(), problems));
+        Function<List<Problem>, CommandException> refusal =
+                problems -> new CommandException(Problem.failures(configuration.file(), problems));
+        RelayConfiguration next = ConfigurationFile.readRelay(configuration.file()).requireRelay(refusal).configuration();
+        List<Problem> mistakes = next.mistakes();
+        if (!mistakes.isEmpty()) {
+            throw refusal.apply(mistakes);
         }
-        RelayConfiguration next = ((ConfigurationReading.OfRelay) reading).configuration();
         List<String> needsRestart = new ArrayList<>();
         if (!next.members().equals(configuration.members()) || !next.http().equals(configuration.http())) {
             needsRestart.add("[relay]");

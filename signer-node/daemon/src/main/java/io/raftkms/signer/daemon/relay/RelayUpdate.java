@@ -102,7 +102,7 @@ final class RelayUpdate implements AutoCloseable {
                         "Restart the relay's service, for example with `systemctl restart raftkms-relay`." + gap
                                 + " To allow updates, use a unit with Type=notify whose main process is the relay, such as"
                                 + " the current raftkms-relay.service.");
-            default ->
+            case UNKNOWN, SAFE ->
                 new CommandException(
                         MessageCode.RELAY_NEEDS_RESTART,
                         "the program that started the relay is not known to follow a new process",

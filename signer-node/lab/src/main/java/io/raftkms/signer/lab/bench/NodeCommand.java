@@ -43,16 +43,17 @@ public abstract class NodeCommand extends BaseCommand {
         ValidatorAddress address = ValidatorAddress.parse(given, environment.directory())
                 .filter(parsed -> !parsed.isNoise())
                 .orElseThrow(() -> usage(option + " must be tcp://HOST:PORT or unix://PATH, not " + given));
-        if (address instanceof ValidatorAddress.Tcp tcp) {
-            InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());
-            if (resolved.isUnresolved()) {
-                throw new CommandException(
-                        MessageCode.ADDRESS_UNUSABLE,
-                        "cannot listen on " + given + ": the host name cannot be resolved");
+        return switch (address) {
+            case ValidatorAddress.Tcp tcp -> {
+                InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());
+                if (resolved.isUnresolved()) {
+                    throw new CommandException(
+                            MessageCode.ADDRESS_UNUSABLE, "cannot listen on " + given + ": the host name cannot be resolved");
+                }
+                yield resolved;
             }
-            return resolved;
-        }
-        return UnixDomainSocketAddress.of(((ValidatorAddress.Unix) address).path());
+            case ValidatorAddress.Unix unix -> UnixDomainSocketAddress.of(unix.path());
+        };
     }
 
     /**

@@ -184,11 +184,9 @@ public final class DemoCluster implements AutoCloseable {
     }
 
     private AdminClient client(String name) {
-        ConfigurationReading reading = ConfigurationFile.read(home(name));
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return new AdminClient(valid.configuration().admin().socket());
-        }
-        throw new IllegalStateException("the demo wrote an invalid configuration: " + home(name));
+        ConfigurationReading.Valid valid = ConfigurationFile.read(home(name))
+                .requireMember(_ -> new IllegalStateException("the demo wrote an invalid configuration: " + home(name)));
+        return new AdminClient(valid.configuration().admin().socket());
     }
 
     @Override

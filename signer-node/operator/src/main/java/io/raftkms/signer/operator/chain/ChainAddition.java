@@ -147,20 +147,24 @@ public record ChainAddition(
         if (key.isGiven()) {
             return key.read(run.environment(), key.threshold());
         }
-        if (chain.key() instanceof IncomingChain.InFile file) {
-            return file.read().get();
-        }
-        Remedy alone = Remedy.run("chain add")
-                .with(chain.id(), "--from", run.environment().path(from), settings.words());
-        if (!(chain.key() instanceof IncomingChain.InDevice in)) {
-            throw new CommandException(
+        return switch (chain.key()) {
+            case IncomingChain.InFile file -> file.read().get();
+            case IncomingChain.InDevice in -> keyInDevice(in, addingAlone(chain));
+            case IncomingChain.Unknown _ -> throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     from + " has no consensus key for it",
                     Advice.of(
-                            "Give its key: ",
-                            alone.with("--key", Placeholder.KEY_FILE)
-                                    .withIf(key.threshold() != null, "--threshold", key.threshold())));
-        }
+                    "Give its key: ",
+                    addingAlone(chain).with("--key", Placeholder.KEY_FILE)
+                    .withIf(key.threshold() != null, "--threshold", key.threshold())));
+        };
+    }
+
+    private Remedy addingAlone(IncomingChain chain) {
+        return Remedy.run("chain add").with(chain.id(), "--from", run.environment().path(from), settings.words());
+    }
+
+    private GivenKey keyInDevice(IncomingChain.InDevice in, Remedy alone) {
         Optional<ConsensusPublicKey> known = in.device().publicKey();
         if (known.isPresent() && key.threshold() == null) {
             return GivenKey.named(known.get(), null);

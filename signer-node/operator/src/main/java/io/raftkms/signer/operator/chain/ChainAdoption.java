@@ -173,11 +173,14 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
             if (!node.chainId().equals(chain.id())) {
                 continue;
             }
-            if (node.address() instanceof ValidatorAddress.Unix) {
-                keep.add("Keep the chain's tables: a definition cannot contain the socket " + node.address() + ".");
-            } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep the chain's tables: a definition cannot contain the identity key " + node.secretKey()
-                        + ".");
+            switch (node.address()) {
+                case ValidatorAddress.Unix socket ->
+                        keep.add("Keep the chain's tables: a definition cannot contain the socket " + socket + ".");
+                case ValidatorAddress.Tcp _ -> {
+                    if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
+                        keep.add("Keep the chain's tables: a definition cannot contain the identity key " + node.secretKey() + ".");
+                    }
+                }
             }
         }
         if (own.commits().stream()

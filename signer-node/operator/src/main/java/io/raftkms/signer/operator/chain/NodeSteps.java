@@ -147,9 +147,13 @@ public final class NodeSteps {
     }
 
     private NodeLine line(ValidatorSettings node) {
-        if (!(node.address() instanceof ValidatorAddress.Tcp tcp)) {
-            return line("this member's host", node.address().toString());
-        }
+        return switch (node.address()) {
+            case ValidatorAddress.Unix socket -> line("this member's host", socket.toString());
+            case ValidatorAddress.Tcp tcp -> tcpLine(node, tcp);
+        };
+    }
+
+    private NodeLine tcpLine(ValidatorSettings node, ValidatorAddress.Tcp tcp) {
         String listens = tcp.listenAddress().host();
         String container = !coversContainers || listens.equals(ANY_ADDRESS) ? null : containerNote(listens, tcp.port());
         if (!tcp.isNoise()) {

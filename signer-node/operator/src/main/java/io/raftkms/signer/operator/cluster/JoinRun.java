@@ -103,26 +103,22 @@ final class JoinRun {
         while (true) {
             ClusterReport report = cluster.status();
             JoinStep step = JoinPlan.next(goal, report, cluster, found, keysSent);
-            if (step instanceof JoinStep.Refuse refuse) {
-                throw new CommandException(List.of(withPaths(refuse.reason(), report)));
-            } else if (step instanceof JoinStep.Done done) {
-                return changes.orElseGet(() -> cluster.add(done.id()));
-            } else if (step instanceof JoinStep.Wait until) {
-                endure(until.obstacle().code(), PATIENCE, withPaths(until.obstacle(), report));
-            } else if (step instanceof JoinStep.Find) {
-                find();
-            } else if (step instanceof JoinStep.Add add) {
-                add(add);
-            } else if (step instanceof JoinStep.SendKeys) {
-                attempt(step, this::sendKeys);
-            } else if (step instanceof JoinStep.MoveLeadership move) {
-                moveLeadership(move);
-            } else if (step instanceof JoinStep.Remove remove) {
-                if (remove(remove) && goal.replaces(report.self())) {
-                    return leave(remove, report);
+            switch (step) {
+                case JoinStep.Refuse(Failure reason) -> throw new CommandException(List.of(withPaths(reason, report)));
+                case JoinStep.Done done -> {
+                    return changes.orElseGet(() -> cluster.add(done.id()));
                 }
-            } else {
-                awaitConsents((Consent) step, report);
+                case JoinStep.Wait(Failure obstacle) -> endure(obstacle.code(), PATIENCE, withPaths(obstacle, report));
+                case JoinStep.Find _ -> find();
+                case JoinStep.Add add -> add(add);
+                case JoinStep.SendKeys _ -> attempt(step, this::sendKeys);
+                case JoinStep.MoveLeadership move -> moveLeadership(move);
+                case JoinStep.Remove remove -> {
+                    if (remove(remove) && goal.replaces(report.self())) {
+                        return leave(remove, report);
+                    }
+                }
+                case Consent consent -> awaitConsents(consent, report);
             }
             now = cluster.pause();
         }

@@ -50,13 +50,13 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
     }
 
     public static ConfigurationCheck of(Path file, Environment environment) {
-        ConfigurationReading reading = ConfigurationFile.readEither(file);
-        if (reading instanceof ConfigurationReading.Invalid invalid) {
-            return ofProblems(file, invalid.problems());
-        }
-        return reading instanceof ConfigurationReading.OfRelay relay
-                ? ofRelay(file, relay, environment)
-                : ofMember(file, (ConfigurationReading.Valid) reading, environment);
+        return switch (ConfigurationFile.readEither(file)) {
+            case ConfigurationReading.Valid valid -> ofMember(file, valid, environment);
+            case ConfigurationReading.OfRelay relay -> ofRelay(file, relay, environment);
+            case ConfigurationReading.Invalid invalid -> ofProblems(file, invalid.problems());
+            case ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ ->
+                    throw new IllegalStateException("not read as a member's or a relay's file");
+        };
     }
 
     private static ConfigurationCheck ofMember(Path file, ConfigurationReading.Valid valid, Environment environment) {
@@ -175,11 +175,7 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
 
     /** @throws CommandException with one failure for each problem in the file */
     public static ConfigurationReading.Valid valid(Path file, ConfigurationReading reading) {
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return valid;
-        }
-        ConfigurationReading.Invalid invalid = (ConfigurationReading.Invalid) reading;
-        throw new CommandException(failures(file, invalid.problems()));
+        return reading.requireMember(problems -> new CommandException(failures(file, problems)));
     }
 
     /** Notices about a valid file, in the order of the file, including where tmkms left its state. */

@@ -170,14 +170,14 @@ public final class ConfiguredFiles {
     }
 
     private void readConsensusKey(KeySettings settings) {
-        if (settings instanceof ThresholdSettings share) {
-            readShare(share);
-            return;
+        switch (settings) {
+            case SoftsignSettings file -> readWholeKey(file);
+            case ThresholdSettings share -> readShare(share);
+            case KeySettings.DeviceSettings device -> signOnce(device);
         }
-        if (!(settings instanceof SoftsignSettings file)) {
-            signOnce(settings);
-            return;
-        }
+    }
+
+    private void readWholeKey(SoftsignSettings file) {
         try (SecretSeed seed = stores.read(file)) {
             wholeKeys.put(seed.publicKey(), file.name());
             if (seed.publicKey().type() == KeyType.BLS12_381) {

@@ -65,13 +65,12 @@ public record RelayFiles(
 
     private static Optional<RelayConfiguration> read(Path file) {
         ConfigurationReading reading = ConfigurationFile.readEither(file);
-        if (reading instanceof ConfigurationReading.Invalid invalid
-                && reading.equals(ConfigurationFile.readRelay(file))) {
-            throw new CommandException(Problem.failures(file, invalid.problems()));
-        }
-        return reading instanceof ConfigurationReading.OfRelay relay
-                ? Optional.of(relay.configuration())
-                : Optional.empty();
+        return switch (reading) {
+            case ConfigurationReading.OfRelay relay -> Optional.of(relay.configuration());
+            case ConfigurationReading.Invalid invalid when reading.equals(ConfigurationFile.readRelay(file)) ->
+                    throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Valid _, ConfigurationReading.Invalid _, ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ -> Optional.empty();
+        };
     }
 
     /** The home of the packaged relay, if neither the current directory nor the packaged member has a configuration. */

@@ -67,7 +67,11 @@ public final class CarriedSettings {
     }
 
     private boolean belongsTo(KeySettings provider, String table) {
-        Path file = provider instanceof SoftsignSettings whole ? whole.path() : ((ThresholdSettings) provider).path();
+        Path file = switch (provider) {
+            case SoftsignSettings whole -> whole.path();
+            case ThresholdSettings share -> share.path();
+            case KeySettings.DeviceSettings _ -> throw new IllegalArgumentException("a device has no key file");
+        };
         return table.strip().startsWith("[[")
                 && settings(table).stream().anyMatch(setting -> switch (setting.getKey()) {
                     case "id", "chain_id" -> provider.chainIds().contains(setting.getValue());

@@ -103,14 +103,14 @@ public final class NewConfiguration {
     private static void appendChain(StringBuilder toml, NewChain chain) {
         toml.append("[[chain]]\n");
         append(toml, "id", chain.id());
-        if (chain.keyFormat() instanceof KeyFormat.Bech32 prefixes) {
-            toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
-                    .append(prefixes.accountKeyPrefix())
+        switch (chain.keyFormat()) {
+            case KeyFormat.Bech32(String accountKeyPrefix, String consensusKeyPrefix) ->
+                    toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
+                    .append(accountKeyPrefix)
                     .append("\", consensus_key_prefix = \"")
-                    .append(prefixes.consensusKeyPrefix())
+                    .append(consensusKeyPrefix)
                     .append("\" }\n");
-        } else {
-            toml.append("key_format = { type = \"hex\" }\n");
+            case KeyFormat.Hex _, KeyFormat.CosmosJson _ -> toml.append("key_format = { type = \"hex\" }\n");
         }
         chain.network().network().ifPresent(network -> append(toml, "network", network.name()));
     }
@@ -322,12 +322,9 @@ public final class NewConfiguration {
         private static final Path SOMEWHERE = Path.of("/home-of-the-new-raftkms-member");
 
         static Derived of(String text) throws IOException {
-            ConfigurationReading reading = ConfigurationFile.parse(text, SOMEWHERE.resolve(HomeLayout.CONFIGURATION));
-            if (reading instanceof ConfigurationReading.Valid valid) {
-                return new Derived(text, valid.configuration());
-            }
-            throw new IOException("the configuration created from it has errors: "
-                    + ((ConfigurationReading.Invalid) reading).problems().get(0).text());
+            ConfigurationReading.Valid valid = ConfigurationFile.parse(text, SOMEWHERE.resolve(HomeLayout.CONFIGURATION))
+                    .requireMember(problems -> new IOException("the configuration created from it has errors: " + problems.getFirst().text()));
+            return new Derived(text, valid.configuration());
         }
     }
 }

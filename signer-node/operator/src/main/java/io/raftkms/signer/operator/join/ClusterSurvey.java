@@ -67,16 +67,17 @@ final class ClusterSurvey {
 
     private void record(SocketAddressText port, WelcomeOutcome outcome) {
         String address = port.toString();
-        if (outcome instanceof WelcomeOutcome.Reply reply) {
-            Optional<Welcome> answer = read(reply.bytes());
-            answer.ifPresent(welcome -> answers.put(reply.member(), welcome));
-            if (answer.isEmpty()) {
-                problems.add(address + ": its answer cannot be read");
-            } else if (answer.get().members().isEmpty()) {
-                problems.add(address + ": the cluster has not formed yet, or its members are changing");
+        switch (outcome) {
+            case WelcomeOutcome.Reply reply -> {
+                Optional<Welcome> answer = read(reply.bytes());
+                answer.ifPresent(welcome -> answers.put(reply.member(), welcome));
+                if (answer.isEmpty()) {
+                    problems.add(address + ": its answer cannot be read");
+                } else if (answer.get().members().isEmpty()) {
+                    problems.add(address + ": the cluster has not formed yet, or its members are changing");
+                }
             }
-        } else if (outcome instanceof WelcomeOutcome.Failed failed) {
-            failures.add(failed.diagnosis());
+            case WelcomeOutcome.Failed failed -> failures.add(failed.diagnosis());
         }
     }
 

@@ -217,11 +217,9 @@ public final class HostJoin {
     private Configuration configuration(Path directory) throws IOException {
         Path file = home.resolve(HomeLayout.CONFIGURATION);
         String text = SavedFile.text(directory.resolve(HomeLayout.CONFIGURATION));
-        ConfigurationReading reading = ConfigurationFile.parse(text, file);
-        if (reading instanceof ConfigurationReading.Invalid invalid) {
-            throw new CommandException(Problem.failures(file, invalid.problems()));
-        }
-        Configuration configuration = ((ConfigurationReading.Valid) reading).configuration();
+        Configuration configuration = ConfigurationFile.parse(text, file)
+                .requireMember(problems -> new CommandException(Problem.failures(file, problems)))
+                .configuration();
         if (configuration.cluster().isEmpty()) {
             throw new CommandException(MessageCode.NO_CLUSTER_TABLE, file + " has no [cluster] table");
         }

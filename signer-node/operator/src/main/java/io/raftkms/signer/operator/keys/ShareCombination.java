@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.keys;
 
+import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -124,11 +125,15 @@ public final class ShareCombination {
     }
 
     private static byte[] encode(Combined key, KeyForm format) {
-        if (format == KeyForm.EXPANDED) {
-            return ExpandedKey.encode(key.scalar())
-                    .orElseThrow(() -> refusal(
-                            "this key was not generated from a seed, so tmkms would read it as a different key"));
-        }
+        return switch (format) {
+            case EXPANDED -> ExpandedKey.encode(key.scalar())
+                    .orElseThrow(() -> refusal("this key was not generated from a seed, so tmkms would read it as a different key"));
+            case JSON -> encodeSeed(key, seed -> new PrivValidatorKeyFile(seed).encode());
+            case BASE64 -> encodeSeed(key, SoftsignKey::encode);
+        };
+    }
+
+    private static byte[] encodeSeed(Combined key, Function<SecretSeed, byte[]> encoding) {
         byte[] bytes = key.seed()
                 .orElseThrow(() -> new CommandException(
                         MessageCode.SHARES_NOT_COMBINED,
@@ -137,7 +142,7 @@ public final class ShareCombination {
                         "Use your backup of priv_validator_key.json. If you have no backup, use -f"
                                 + " expanded to write a key that tmkms can read, and that raftkms can split again."));
         try (SecretSeed seed = SecretSeed.copyOf(bytes)) {
-            return format == KeyForm.JSON ? new PrivValidatorKeyFile(seed).encode() : SoftsignKey.encode(seed);
+            return encoding.apply(seed);
         }
     }
 

@@ -118,19 +118,20 @@ public record Softsign(SecureRandom random, Function<String, RuntimeException> u
     /** @param format null to detect it */
     public static KeyFacts describe(Path path, @Nullable SoftsignFormat format) throws KeyFaultException {
         Content content = format == null ? Content.of(path) : Content.OTHER;
-        if (content == Content.SHARE) {
-            return KeyFacts.of(ShareFiles.shareFile(path));
-        }
-        if (content == Content.SHARD) {
-            KeyShare shard = ShareFiles.shard(path);
-            Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(path);
-            return new KeyFacts(
-                    shard.publicKey(),
-                    Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true, Optional.empty())));
-        }
-        try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {
-            return KeyFacts.of(seed.publicKey());
-        }
+        return switch (content) {
+            case SHARE -> KeyFacts.of(ShareFiles.shareFile(path));
+            case SHARD -> {
+                KeyShare shard = ShareFiles.shard(path);
+                Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(path);
+                yield new KeyFacts(
+                        shard.publicKey(), Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true, Optional.empty())));
+            }
+            case OTHER -> {
+                try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {
+                    yield KeyFacts.of(seed.publicKey());
+                }
+            }
+        };
     }
 
     private static KeyFacts create(Path path, SecretSeed seed) throws KeyFaultException {

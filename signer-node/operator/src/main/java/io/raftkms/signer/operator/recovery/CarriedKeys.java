@@ -132,11 +132,18 @@ final class CarriedKeys implements AutoCloseable {
 
     /** @param enrolled the key of the provider's chains, if they have only one */
     private boolean carry(KeySettings provider, Optional<ConsensusPublicKey> enrolled) throws KeyFaultException {
-        if (provider instanceof DeviceSettings device) {
-            device.use().publicKey().or(() -> enrolled).ifPresent(provided::add);
-            return true;
-        }
-        Path file = provider instanceof SoftsignSettings whole ? whole.path() : ((ThresholdSettings) provider).path();
+        return switch (provider) {
+            case SoftsignSettings whole -> carryFile(whole.path(), whole.format(), /* isWhole= */ true, enrolled);
+            case ThresholdSettings share -> carryFile(share.path(), SoftsignFormat.BASE64, /* isWhole= */ false, enrolled);
+            case DeviceSettings device -> {
+                device.use().publicKey().or(() -> enrolled).ifPresent(provided::add);
+                yield true;
+            }
+        };
+    }
+
+    private boolean carryFile(Path file, SoftsignFormat format, boolean isWhole, Optional<ConsensusPublicKey> enrolled)
+            throws KeyFaultException {
         Path home = survivors.get(0).home();
         if (!file.startsWith(home)) {
             say.accept(
@@ -146,11 +153,10 @@ final class CarriedKeys implements AutoCloseable {
             return true;
         }
         Path place = home.relativize(file);
-        SoftsignFormat format = provider instanceof SoftsignSettings whole ? whole.format() : SoftsignFormat.BASE64;
         List<OldFile> old = oldFiles(place, format);
         Optional<ConsensusPublicKey> key =
                 old.stream().flatMap(found -> found.key().stream()).findFirst().or(() -> enrolled);
-        boolean carried = provider instanceof SoftsignSettings
+        boolean carried = isWhole
                 ? whole(place, old, key, format)
                 : key.isPresent() && shared(place, old, key.get(), Optional.empty());
         key.filter(known -> carried).ifPresent(provided::add);
@@ -221,8 +227,10 @@ final class CarriedKeys implements AutoCloseable {
         Path place = PushedKeys.fileIn(Path.of(""), key, split);
         List<OldFile> old = new ArrayList<>();
         for (StoredKey file : stored) {
-            SoftsignFormat format =
-                    file.settings() instanceof SoftsignSettings whole ? whole.format() : SoftsignFormat.BASE64;
+            SoftsignFormat format = switch (file.settings()) {
+                case SoftsignSettings whole -> whole.format();
+                case ThresholdSettings _, DeviceSettings _ -> SoftsignFormat.BASE64;
+            };
             Optional<OldFile> found = oldFile(file.path(), format);
             if (found.isPresent()) {
                 old.add(file.isShare() || file.encrypted() ? found.get() : asPushed(found.get(), format, file.path()));

@@ -145,7 +145,7 @@ record RecoveredChains(RecoveryRecord record, List<String> missingKeys, Optional
                 note.label + " to "
                         + address(row.definition().orElseThrow().next().publicKey()) + ": "
                         + Remedy.local("chain rotate").with(row.id(), "--key", Placeholder.KEY_FILE);
-            default -> note.label;
+            case NO_KEY, NO_TABLES, REMOVED, SEALED, OLD_KEY, PAUSED, PREPARED, NEEDS_RPC, HALTED, RPC_CA -> note.label;
         };
     }
 

@@ -20,14 +20,13 @@ public record Survivor(Configuration configuration) {
     /** @param given the home, or its configuration file */
     public static Survivor at(Path given) {
         Path file = Files.isDirectory(given) ? given.resolve(HomeLayout.CONFIGURATION) : given;
-        ConfigurationReading reading = ConfigurationFile.read(file);
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return new Survivor(valid.configuration());
-        }
-        if (reading instanceof ConfigurationReading.Invalid invalid) {
-            throw new CommandException(ConfigurationReading.Problem.failures(file, invalid.problems()));
-        }
-        throw new CommandException(MessageCode.RECOVERY_SOURCE_UNUSABLE, given + " is not the home of a member");
+        return switch (ConfigurationFile.read(file)) {
+            case ConfigurationReading.Valid valid -> new Survivor(valid.configuration());
+            case ConfigurationReading.Invalid invalid ->
+                    throw new CommandException(ConfigurationReading.Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.OfRelay _, ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ ->
+                    throw new CommandException(MessageCode.RECOVERY_SOURCE_UNUSABLE, given + " is not the home of a member");
+        };
     }
 
     Path home() {

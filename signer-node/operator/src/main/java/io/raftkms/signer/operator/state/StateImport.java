@@ -199,9 +199,10 @@ public final class StateImport {
     }
 
     private static Optional<Instant> time(CanonicalMessage message) {
-        if (message instanceof CanonicalVote vote) {
-            return Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
-        }
-        return message instanceof CanonicalProposal proposal ? Optional.of(proposal.timestamp()) : Optional.empty();
+        return switch (message) {
+            case CanonicalVote vote -> Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
+            case CanonicalProposal proposal -> Optional.of(proposal.timestamp());
+            case CanonicalMessage.CanonicalExtension _ -> Optional.empty();
+        };
     }
 }
