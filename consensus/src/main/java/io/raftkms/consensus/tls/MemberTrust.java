@@ -30,27 +30,25 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The member certificates that a member or a relay refuses although the CA has issued them: all certificates of
- * removed members ({@link Removals}), and certificates that a renewal has replaced ({@link UsedCertificate}).
- *
- * <table>
- *   <caption>When a certificate is refused</caption>
- *   <tr><th>certificate<th>in a new connection<th>in an open connection
- *   <tr><td>of a removed member<td>at once<td>at once
- *   <tr><td>replaced by a renewal<td>at once<td>after {@link #GRACE}
- *   <tr><td>issued by a CA that has left ca.pem<td>at once, by the ordinary checks<td>after {@link #GRACE}
- * </table>
- *
- * <p>A certificate never replaces one from a successor of its CA. The old CA's key may be stolen, and must not be able
- * to block the change of the CA.
- *
- * <p>A removed member may still complete a handshake with a member's port. Every call then fails with the news of its
- * removal, so that it exits.
- *
- * <p>The knowledge is kept in {@code trust.json}. The file is never a reason to stop: if it is lost or damaged, the log
- * and the other members supply its content again. Questions never block, so the signing path may ask them.
- */
+/// The member certificates that a member or a relay refuses although the CA has issued them: all certificates of
+/// removed members ([Removals]), and certificates that a renewal has replaced ([UsedCertificate]).
+///
+/// When a certificate is refused:
+///
+/// | certificate                         | in a new connection             | in an open connection |
+/// |-------------------------------------|---------------------------------|-----------------------|
+/// | of a removed member                 | at once                         | at once               |
+/// | replaced by a renewal               | at once                         | after [#GRACE]        |
+/// | issued by a CA that has left ca.pem | at once, by the ordinary checks | after [#GRACE]        |
+///
+/// A certificate never replaces one from a successor of its CA. The old CA's key may be stolen, and must not be able to
+/// block the change of the CA.
+///
+/// A removed member may still complete a handshake with a member's port. Every call then fails with the news of its
+/// removal, so that it exits.
+///
+/// The knowledge is kept in `trust.json`. The file is never a reason to stop: if it is lost or damaged, the log and the
+/// other members supply its content again. Questions never block, so the signing path may ask them.
 public final class MemberTrust {
     /**
      * The time that both ends have to replace a connection after a renewal, so that no call fails. A renewed member

@@ -12,29 +12,28 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The members that the cluster has removed, as far as one member or relay knows. All steps are pure functions.
- *
- * <table>
- *   <caption>How an id enters and leaves the list. The first matching row applies.</caption>
- *   <tr><td>the newest committed membership in this member's log lists the id<td>not removed
- *   <tr><td>an earlier committed membership listed the id<td>removed
- *   <tr><td>two other members list the id in a membership that is newer than its removal<td>not removed
- *   <tr><td>two other members report that the id was removed<td>removed
- *   <tr><td>otherwise<td>unchanged
- * </table>
- *
- * <p>Reports matter to relays, which have no log, and to members that never saw the id because they joined later or
- * installed a snapshot. One report is never enough, because its sender may be compromised. Senders
- * with one name count once, because a compromised member can ask for a second id when its certificate is renewed.
- *
- * <p>No leader adds a removed id again. An id can still leave the list, because a stored log may have such an addition,
- * and because a compromised leader can send a false membership.
- *
- * @param index the log index from which {@code members} has been the committed membership
- * @param members empty on a relay, and on a member that has not seen a committed membership yet
- * @param removed for each removed member, the log index of a committed membership without it
- */
+/// The members that the cluster has removed, as far as one member or relay knows. All steps are pure functions.
+///
+/// How an id enters and leaves the list. The first matching row applies:
+///
+/// | if                                                                           | the id is   |
+/// |------------------------------------------------------------------------------|-------------|
+/// | the newest committed membership in this member's log lists the id            | not removed |
+/// | an earlier committed membership listed the id                                | removed     |
+/// | two other members list the id in a membership that is newer than its removal | not removed |
+/// | two other members report that the id was removed                             | removed     |
+/// | otherwise                                                                    | unchanged   |
+///
+/// Reports matter to relays, which have no log, and to members that never saw the id because they joined later or
+/// installed a snapshot. One report is never enough, because its sender may be compromised. Senders with one name count
+/// once, because a compromised member can ask for a second id when its certificate is renewed.
+///
+/// No leader adds a removed id again. An id can still leave the list, because a stored log may have such an addition,
+/// and because a compromised leader can send a false membership.
+///
+/// @param index the log index from which `members` has been the committed membership
+/// @param members empty on a relay, and on a member that has not seen a committed membership yet
+/// @param removed for each removed member, the log index of a committed membership without it
 public record Removals(long index, Set<MemberId> members, Map<MemberId, Long> removed) {
     public static final Removals NONE = new Removals(0, Set.of(), Map.of());
 

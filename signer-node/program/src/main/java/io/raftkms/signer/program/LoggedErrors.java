@@ -14,18 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/**
- * Treats some failures as uncaught although a library has caught them. Ratis, gRPC, Netty and Vert.x catch every
- * throwable, log it, and continue without the part that failed. Their log calls are the only place where this shows. The
- * configured log level makes no difference.
- *
- * <table>
- *   <caption>Fatal failures</caption>
- *   <tr><td>an error that a {@link Shortage} has caused<td>any work may be left half done
- *   <tr><td>the "panic" of a gRPC channel<td>the channel fails every later call
- *   <tr><td>an error that ends an event loop of Netty<td>its ports and connections are never served again
- * </table>
- */
+/// Treats some failures as uncaught although a library has caught them. Ratis, gRPC, Netty and Vert.x catch every
+/// throwable, log it, and continue without the part that failed. Their log calls are the only place where this shows.
+/// The configured log level makes no difference.
+///
+/// Fatal failures:
+///
+/// | failure                                   | why it is fatal                                  |
+/// |-------------------------------------------|--------------------------------------------------|
+/// | an error that a [Shortage] has caused     | any work may be left half done                   |
+/// | the "panic" of a gRPC channel             | the channel fails every later call               |
+/// | an error that ends an event loop of Netty | its ports and connections are never served again |
 @NullMarked
 final class LoggedErrors extends TurboFilter {
     private static final String CHANNEL = "io.grpc.internal.ManagedChannelImpl";

@@ -8,20 +8,19 @@ import io.raftkms.signer.config.Suggestion;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What to do if a node names another chain id. Either the id is wrong, or the address leads to the node of another chain,
- * as on a host with several nodes. No advice here stops a signer.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><td>the cluster has a chain with the node's id<td>correct the address; a rename would be refused
- * <tr><td>the two ids are similar<td>rename, or else correct the address
- * <tr><td>otherwise<td>correct the address, or else rename
- * </table>
- *
- * @param reported the id that the node names
- * @param configured whether the cluster has a chain with that id
- */
+/// What to do if a node names another chain id. Either the id is wrong, or the address leads to the node of another
+/// chain, as on a host with several nodes. No advice here stops a signer.
+///
+/// The first row that applies:
+///
+/// | if                                         | advice                                         |
+/// |--------------------------------------------|------------------------------------------------|
+/// | the cluster has a chain with the node's id | correct the address; a rename would be refused |
+/// | the two ids are similar                    | rename, or else correct the address            |
+/// | otherwise                                  | correct the address, or else rename            |
+///
+/// @param reported the id that the node names
+/// @param configured whether the cluster has a chain with that id
 @NullMarked
 public record ChainIdMismatch(String chainId, String reported, boolean configured) {
     /** Comes before the advice while the old signer is taken to run. */

@@ -23,34 +23,37 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Decides whether one chain signs. It looks only at a report, so every member and every command says the same. A chain signs only if a signature was seen.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><td>the key is sealed, or no member has the chain<td>{@link KeyTroubles#retired}
- * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
- * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
- * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
- * <tr><td>a pause has just ended, and explains one of the rows below<td>{@link Resumption}
- * <tr><td>RPC shows the validator outside the set<td>not in the validator set
- * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
- * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
- * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
- * <tr><td>blocks are missed because the node waits for its signer<td>{@link MissTroubles}
- * <tr><td>RPC shows that the node is syncing, or stuck<td>{@link NodeTroubles#behind}
- * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
- * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
- * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
- * <tr><td>RPC shows that votes are missing<td>{@link MissTroubles}
- * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
- * <tr><td>a connected node's last request was {@linkplain ChainEvidence#signs signed recently}<td>signing
- * <tr><td>the mark is unconfirmed<td>mark unconfirmed
- * <tr><td>otherwise<td>{@link NodeTroubles#idle}
- * </table>
- *
- * <p>While a halted chain may need it, the line also names the nodes that have the {@link HeldVote}.
- */
+/// Decides whether one chain signs. It looks only at a report, so every member and every command says the same. A chain
+/// signs only if a signature was seen.
+///
+/// The first row that applies:
+///
+/// | if                                                                           | state, or who finds it          |
+/// |------------------------------------------------------------------------------|---------------------------------|
+/// | the key is sealed, or no member has the chain                                | [KeyTroubles#retired]           |
+/// | this member hears no leader                                                  | no leader, unless the links of  |
+/// |                                                                              |   the others show signatures or |
+/// |                                                                              |   refusals                      |
+/// | the chain is prepared, or its key is not enrolled, paused or unusable        | [KeyTroubles#find]              |
+/// | the network is not served, and no request is refused for another reason      | [NetworkTroubles]               |
+/// | a pause has just ended, and explains one of the rows below                   | [Resumption]                    |
+/// | RPC shows the validator outside the set                                      | not in the validator set        |
+/// | RPC shows the chain far below the mark                                       | refused, or mark unconfirmed    |
+/// | the last request was refused, or the last ones got no answer                 | [RequestTroubles]               |
+/// | no node is connected                                                         | [NodeTroubles#absent]           |
+/// | blocks are missed because the node waits for its signer                      | [MissTroubles]                  |
+/// | RPC shows that the node is syncing, or stuck                                 | [NodeTroubles#behind]           |
+/// | RPC shows no new block, and the node does not count the signed votes         | missing from the commits        |
+/// | RPC shows no new block, and [the halt is proven][ChainEvidence#isHaltProven] | chain halted                    |
+/// | RPC shows no new block                                                       | waiting for its node, which may |
+/// |                                                                              |   be stuck                      |
+/// | RPC shows that votes are missing                                             | [MissTroubles]                  |
+/// | RPC shows that signed proposals do not become blocks                         | missing from the commits        |
+/// | a connected node's last request was [signed recently][ChainEvidence#signs]   | signing                         |
+/// | the mark is unconfirmed                                                      | mark unconfirmed                |
+/// | otherwise                                                                    | [NodeTroubles#idle]             |
+///
+/// While a halted chain may need it, the line also names the nodes that have the [HeldVote].
 final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
     static final int MISSED_IN_A_ROW = 3;

@@ -17,17 +17,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Puts together what the members have seen of their connections to each other.
- *
- * <table>
- * <caption>When the failed probe of a member counts</caption>
- * <tr><td>the member does not answer the one that was asked<td>always
- * <tr><td>the probe has failed only once<td>not yet
- * <tr><td>the port was opened after the probe<td>no longer
- * <tr><td>the port is not open yet<td>unless it only looks closed
- * </table>
- */
+/// Puts together what the members have seen of their connections to each other.
+///
+/// When the failed probe of a member counts:
+///
+/// | if                                                | it counts                   |
+/// |---------------------------------------------------|-----------------------------|
+/// | the member does not answer the one that was asked | always                      |
+/// | the probe has failed only once                    | not yet                     |
+/// | the port was opened after the probe               | no longer                   |
+/// | the port is not open yet                          | unless it only looks closed |
 @NullMarked
 public final class Connections {
     /** The facts of two members in one report can be this far apart. */

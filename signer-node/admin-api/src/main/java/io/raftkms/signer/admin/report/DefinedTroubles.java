@@ -165,18 +165,17 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .map(command -> command.onMember(member));
     }
 
-    /**
-     * Why a prepared chain needs attention. It needs none while its old signer can be taken to sign, and a takeover could
-     * begin.
-     *
-     * <table>
-     * <caption>The first row that applies</caption>
-     * <tr><td>a member lacks the key<td>supply the key, then take over
-     * <tr><td>it continues a chain that this cluster has sealed and removed<td>finish the rename
-     * <tr><td>RPC reports another chain id<td>{@link ChainIdMismatch}
-     * <tr><td>a node has answered a member, and now answers none<td>repeat the takeover
-     * </table>
-     */
+    /// Why a prepared chain needs attention. It needs none while its old signer can be taken to sign, and a takeover
+    /// could begin.
+    ///
+    /// The first row that applies:
+    ///
+    /// | if                                                            | advice                         |
+    /// |---------------------------------------------------------------|--------------------------------|
+    /// | a member lacks the key                                        | supply the key, then take over |
+    /// | it continues a chain that this cluster has sealed and removed | finish the rename              |
+    /// | RPC reports another chain id                                  | [ChainIdMismatch]              |
+    /// | a node has answered a member, and now answers none            | repeat the takeover            |
     Optional<Problem> ofPrepared() {
         return withoutKey(prepared()).or(this::renamed).or(this::otherChain).or(this::silentNode);
     }

@@ -9,19 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Whether a chain of an earlier cluster is still awaited here, after a recovery or a growth. Until then its validator is
- * down, although neither the ledger nor a definition may name the chain.
- *
- * <table>
- * <caption>The recovery of a key; the first row that applies</caption>
- * <tr><td>the chain is removed or defined with another key, or the key is sealed<td>finished
- * <tr><td>the key is not enrolled, or has the pause of the recovery<td>unfinished
- * <tr><td>an operator has paused the key<td>finished
- * <tr><td>RPC has yet to confirm the mark<td>unfinished
- * <tr><td>otherwise<td>finished
- * </table>
- */
+/// Whether a chain of an earlier cluster is still awaited here, after a recovery or a growth. Until then its validator
+/// is down, although neither the ledger nor a definition may name the chain.
+///
+/// The recovery of a key; the first row that applies:
+///
+/// | if                                                                     | the recovery is |
+/// |------------------------------------------------------------------------|-----------------|
+/// | the chain is removed or defined with another key, or the key is sealed | finished        |
+/// | the key is not enrolled, or has the pause of the recovery              | unfinished      |
+/// | an operator has paused the key                                         | finished        |
+/// | RPC has yet to confirm the mark                                        | unfinished      |
+/// | otherwise                                                              | finished        |
 record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** Whether the key of a lost cluster is not enrolled here yet. */
     boolean awaitsRecovery() {

@@ -21,16 +21,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keys by members: who has each key, and who can sign with it, as the members that answer report it.
- *
- * <table>
- * <caption>Each row includes the one before it</caption>
- * <tr><td>a member holds a key<td>its configuration has the key or a share file on that chain
- * <tr><td>the key works there<td>it has passed the member's own last test
- * <tr><td>the member can sign<td>it is no witness, and the other members' shares do not show that its share is outdated
- * </table>
- */
+/// Keys by members: who has each key, and who can sign with it, as the members that answer report it.
+///
+/// Each row includes the one before it:
+///
+/// | term                 | meaning                                                                                |
+/// |----------------------|----------------------------------------------------------------------------------------|
+/// | a member holds a key | its configuration has the key or a share file on that chain                            |
+/// | the key works there  | it has passed the member's own last test                                               |
+/// | the member can sign  | it is no witness, and the other members' shares do not show that its share is outdated |
 @NullMarked
 public final class KeyTable {
     /** A member can answer for its status while Raft hangs there. The leader sends heartbeats far more often than this. */

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Whether the members serve a chain as the network that it is. This only reports: links and the leader refuse
- * what would be wrong bytes, and go on signing the votes that are right.
- *
- * <table>
- * <caption>The chain's network: the first row that applies</caption>
- * <tr><td>only one network has keys like the chain's<td>that one
- * <tr><td>the requests on a link have shown another network than the link's<td>that one
- * <tr><td>a member's setting names one<td>that one; before all others, one that needs a setting
- * <tr><td>a public chain of a network has this id<td>that one
- * </table>
- *
- * <p>A member that lacks the setting makes the chain's state while it leads or serves
- * the node. Until then it causes a warning.
- */
+/// Whether the members serve a chain as the network that it is. This only reports: links and the leader refuse what
+/// would be wrong bytes, and go on signing the votes that are right.
+///
+/// The chain's network: the first row that applies:
+///
+/// | if                                         | network                                               |
+/// |--------------------------------------------|-------------------------------------------------------|
+/// | only one network has keys like the chain's | that one                                              |
+/// | the requests on a link have shown another  | that one                                              |
+/// |   network than the link's                  |                                                       |
+/// | a member's setting names one               | that one; before all others, one that needs a setting |
+/// | a public chain of a network has this id    | that one                                              |
+///
+/// A member that lacks the setting makes the chain's state while it leads or serves the node. Until then it causes a
+/// warning.
 final class NetworkTroubles {
     /** Advice for a fork that neither its key, its id nor its requests show. */
     static final String IF_FORK =

@@ -15,37 +15,38 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What an operator does next about a key and its mark. The status prints it. Each advised command still checks its own
- * conditions.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><th>key<th>chain<th>steps
- * <tr><td>sealed<td>any<td>none; the ways out and back are optional
- * <tr><td>not enrolled<td>any<td>take over, or recover if the key is from a lost cluster
- * <tr><td>paused for a second signer<td>any<td>stop that signer, raise, resume
- * <tr><td>paused by a recovery<td>any<td>recover
- * <tr><td>paused<td>any<td>resume
- * <tr><td>mark at or above the open height<td>any<td>wait; pause, lower and resume are optional, and come with their risk
- * <tr><td>unconfirmed, and stated to be waited for<td>at the stated height<td>only the restart
- * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
- * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
- * <tr><td>unconfirmed, no state file<td>no RPC<td>confirm with an RPC address
- * <tr><td>unconfirmed, and not new<td>halted before a first block above height 1<td>take over with the file, or an override
- * <tr><td>unconfirmed<td>halted<td>raise to the height below
- * <tr><td>unconfirmed<td>running<td>wait for RPC or the node
- * </table>
- *
- * <p>On a halted chain the last step is to restart the node, which never repeats a refused request by itself.
- *
- * @param newest the height of the chain's newest block; empty without RPC
- * @param blockInterval the measured time between two blocks; empty if it is unknown, or the chain makes no blocks
- * @param recovered whether the mark comes from a lost cluster, and is still unconfirmed
- * @param shared whether members have shares of the key
- * @param oneOfSeveral whether the chain has other keys, so that commands must name this key
- * @param withoutBlock whether RPC shows that the chain has no block yet
- */
+/// What an operator does next about a key and its mark. The status prints it. Each advised command still checks its own
+/// conditions.
+///
+/// The first row that applies:
+///
+/// | key                                      | chain                  | steps                                       |
+/// |------------------------------------------|------------------------|---------------------------------------------|
+/// | sealed                                   | any                    | none; the ways out and back are optional    |
+/// | not enrolled                             | any                    | take over, or recover if the key is from a  |
+/// |                                          |                        |   lost cluster                              |
+/// | paused for a second signer               | any                    | stop that signer, raise, resume             |
+/// | paused by a recovery                     | any                    | recover                                     |
+/// | paused                                   | any                    | resume                                      |
+/// | mark at or above the open height         | any                    | wait; pause, lower and resume are optional, |
+/// |                                          |                        |   and come with their risk                  |
+/// | unconfirmed, and stated to be waited for | at the stated height   | only the restart                            |
+/// | unconfirmed, recovered                   | halted, or no RPC      | recover                                     |
+/// | unconfirmed, no state file               | halted                 | take over with the file                     |
+/// | unconfirmed, no state file               | no RPC                 | confirm with an RPC address                 |
+/// | unconfirmed, and not new                 | halted before a first  | take over with the file, or an override     |
+/// |                                          |   block above height 1 |                                             |
+/// | unconfirmed                              | halted                 | raise to the height below                   |
+/// | unconfirmed                              | running                | wait for RPC or the node                    |
+///
+/// On a halted chain the last step is to restart the node, which never repeats a refused request by itself.
+///
+/// @param newest the height of the chain's newest block; empty without RPC
+/// @param blockInterval the measured time between two blocks; empty if it is unknown, or the chain makes no blocks
+/// @param recovered whether the mark comes from a lost cluster, and is still unconfirmed
+/// @param shared whether members have shares of the key
+/// @param oneOfSeveral whether the chain has other keys, so that commands must name this key
+/// @param withoutBlock whether RPC shows that the chain has no block yet
 public record NextStep(
         KeyReport key,
         Situation situation,

@@ -15,24 +15,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The one list of what is wrong in a report. A chain is listed if it has a {@link ChainJudge#concern}. So is every
- * warning, and a member that is unhealthy, unreachable or drained. The {@link Concern} of each decides its severity.
- *
- * <table>
- * <caption>Procedures that take several steps</caption>
- * <tr><th>procedure<th>is fine while<th>is otherwise listed by
- * <tr><td>takeover<td>every member has the key, and no node has gone silent<td>{@link DefinedTroubles#ofPrepared}; once the key is
- *     enrolled, {@link ChainJudge}
- * <tr><td>recovery, growth<td>never<td>{@link Inheritance}
- * <tr><td>replacement<td>the old and the new member both answer, and have every key<td>{@link SilentMember}, {@link
- *     StatusWarnings}
- * <tr><td>rotation<td>the chain signs, every member can use the next key, and RPC would show the switch<td>{@link
- *     DefinedTroubles#lacksNextKey}, and the leader's warnings
- * <tr><td>rename<td>the old id signs<td>{@link DefinedTroubles#ofPrepared}
- * <tr><td>conversion<td>the chain signs, and every member can use the form in the definition<td>{@link StatusWarnings}
- * </table>
- */
+/// The one list of what is wrong in a report. A chain is listed if it has a [ChainJudge#concern]. So is every warning,
+/// and a member that is unhealthy, unreachable or drained. The [Concern] of each decides its severity.
+///
+/// Procedures that take several steps:
+///
+/// | procedure   | is fine while                                              | is otherwise listed by              |
+/// |-------------|------------------------------------------------------------|-------------------------------------|
+/// | takeover    | every member has the key, and no node has gone silent      | [DefinedTroubles#ofPrepared]; once  |
+/// |             |                                                            |   the key is enrolled, [ChainJudge] |
+/// | recovery,   | never                                                      | [Inheritance]                       |
+/// |   growth    |                                                            |                                     |
+/// | replacement | the old and the new member both answer, and have every key | [SilentMember], [StatusWarnings]    |
+/// | rotation    | the chain signs, every member can use the next key, and    | [DefinedTroubles#lacksNextKey], and |
+/// |             |   RPC would show the switch                                |   the leader's warnings             |
+/// | rename      | the old id signs                                           | [DefinedTroubles#ofPrepared]        |
+/// | conversion  | the chain signs, and every member can use the form in the  | [StatusWarnings]                    |
+/// |             |   definition                                               |                                     |
 @NullMarked
 final class Problems {
     /**

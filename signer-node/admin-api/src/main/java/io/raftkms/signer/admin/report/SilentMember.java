@@ -6,16 +6,16 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
 import java.util.Optional;
 
-/**
- * What to do about a member that does not answer.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><td>the number of voters is odd, or the last change was not an addition<td>cure the connection
- * <tr><td>the added member has never heard it<td>repeat the replacement
- * <tr><td>otherwise<td>cure the connection; the replacement is optional
- * </table>
- */
+/// What to do about a member that does not answer.
+///
+/// The first row that applies:
+///
+/// | if                                  | advice                                           |
+/// |-------------------------------------|--------------------------------------------------|
+/// | the number of voters is odd, or the | cure the connection                              |
+/// |   last change was not an addition   |                                                  |
+/// | the added member has never heard it | repeat the replacement                           |
+/// | otherwise                           | cure the connection; the replacement is optional |
 record SilentMember(ClusterReport report, ClusterReport.Member member) {
     Problem why() {
         Connections connections = report.assessment().connections();

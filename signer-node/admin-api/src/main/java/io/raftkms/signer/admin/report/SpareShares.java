@@ -8,22 +8,22 @@ import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Whether the stored keys can do without a member for good. The first row that matches decides, for each key.
- *
- * <table>
- *   <caption>Removal of a member</caption>
- *   <tr><td>a newcomer is to get a share afterward<td>allowed if T fitting shares remain to create it, else refused
- *   <tr><td>it is a witness or a listener, or is known to have no share that fits<td>allowed
- *   <tr><td>more than T fitting shares remain<td>allowed
- *   <tr><td>its share fits, and fewer than T remain<td>refused
- *   <tr><td>it is unreachable, and its successor's share fits<td>allowed
- *   <tr><td>otherwise<td>only with {@code --allow-no-spare}
- * </table>
- *
- * <p>A whole key keeps a member that has its last copy. A successor must also have the member's whole keys that no chain
- * uses.
- */
+/// Whether the stored keys can do without a member for good. The first row that matches decides, for each key.
+///
+/// Removal of a member:
+///
+/// | if                                                                    | the removal is                        |
+/// |-----------------------------------------------------------------------|---------------------------------------|
+/// | a newcomer is to get a share afterward                                | allowed if T fitting shares remain to |
+/// |                                                                       |   create it, else refused             |
+/// | it is a witness or a listener, or is known to have no share that fits | allowed                               |
+/// | more than T fitting shares remain                                     | allowed                               |
+/// | its share fits, and fewer than T remain                               | refused                               |
+/// | it is unreachable, and its successor's share fits                     | allowed                               |
+/// | otherwise                                                             | only with `--allow-no-spare`          |
+///
+/// A whole key keeps a member that has its last copy. A successor must also have the member's whole keys that no chain
+/// uses.
 public final class SpareShares {
     private SpareShares() {}
 

@@ -13,23 +13,22 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/**
- * Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of the
- * others. Apart from the first row, a chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
- * {@link LeavingNode} decides whether a node may be taken away.
- *
- * <table>
- * <caption>The first row that applies to a node</caption>
- * <tr><td>it asks at or above the mark from before a lowering, while another node follows a lower chain<td>on the old
- *     chain; the other nodes are not judged
- * <tr><td>its relay is silent, or no member has heard of it<td>relay down
- * <tr><td>it got a signature within {@link #GRACE_MS} of the chain's newest one<td>fit
- * <tr><td>it is connected, and has asked within {@link #LAG} blocks of the newest signed height<td>fit
- * <tr><td>its link is younger than {@link #GRACE_MS}, and has not failed<td>not judged yet
- * <tr><td>it is connected<td>behind
- * <tr><td>otherwise<td>down
- * </table>
- */
+/// Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of
+/// the others. Apart from the first row, a chain that does not sign is left to [ChainJudge]. These rows only warn, so
+/// they forgive a short lag: [LeavingNode] decides whether a node may be taken away.
+///
+/// The first row that applies to a node:
+///
+/// | if                                                                              | the node is                 |
+/// |---------------------------------------------------------------------------------|-----------------------------|
+/// | it asks at or above the mark from before a lowering, while another node follows | on the old chain; the other |
+/// |   a lower chain                                                                 |   nodes are not judged      |
+/// | its relay is silent, or no member has heard of it                               | relay down                  |
+/// | it got a signature within [#GRACE_MS] of the chain's newest one                 | fit                         |
+/// | it is connected, and has asked within [#LAG] blocks of the newest signed height | fit                         |
+/// | its link is younger than [#GRACE_MS], and has not failed                        | not judged yet              |
+/// | it is connected                                                                 | behind                      |
+/// | otherwise                                                                       | down                        |
 final class StandbyNodes {
     /** Covers a node's restart. On a fast chain it also covers the blocks that pass while a relay's report travels. */
     static final long GRACE_MS = TimeUnit.SECONDS.toMillis(30);

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Takes the refusals that are normal with several nodes out of the links of a report. It needs only what members and
- * relays of every release report. A node that contradicts itself, or an undeclared one, is reported by the member that
- * saw the conflict.
- *
- * <table>
- * <caption>Refusals that are no trouble</caption>
- * <tr><td>a conflict<td>another node was signed for at about that time, or later
- * <tr><td>a regression<td>in addition, that node has reached the position, and is not refused itself
- * <tr><td>a conflict of a proposal, after a few minutes<td>always, since the other node may have been retired
- * </table>
- *
- * <p>A proposal at a lower round or step of the mark's height stays: no node got that proposal signed.
- */
+/// Takes the refusals that are normal with several nodes out of the links of a report. It needs only what members and
+/// relays of every release report. A node that contradicts itself, or an undeclared one, is reported by the member that
+/// saw the conflict.
+///
+/// Refusals that are no trouble:
+///
+/// | refusal                   | is no trouble if                                                           |
+/// |---------------------------|----------------------------------------------------------------------------|
+/// | a conflict                | another node was signed for at about that time, or later                   |
+/// | a regression              | in addition, that node has reached the position, and is not refused itself |
+/// | a conflict of a proposal, | always, since the other node may have been retired                         |
+/// |   after a few minutes     |                                                                            |
+///
+/// A proposal at a lower round or step of the mark's height stays: no node got that proposal signed.
 final class StandbyRefusals {
     private StandbyRefusals() {}
 

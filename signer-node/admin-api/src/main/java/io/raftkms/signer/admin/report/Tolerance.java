@@ -10,22 +10,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * How many members may fail now, and which may not. The status, the metrics, and every command or script that takes a
- * member away use this one computation.
- *
- * <table>
- *   <caption>What signing needs</caption>
- *   <tr><td>always<td>a majority of the voters, and one voter that is no witness
- *   <tr><td>for a whole key<td>one member on which the key works
- *   <tr><td>for a threshold key<td>as many fitting shares as the threshold
- *   <tr><td>for all keys together<td>one member on which all of them work, because only the leader signs
- *   <tr><td>after a failure<td>all of this among members that can call each other over Raft, in both directions
- * </table>
- *
- * <p>A key counts while it is enrolled and not sealed. A whole key that works on no member has nothing to lose, and does not
- * count.
- */
+/// How many members may fail now, and which may not. The status, the metrics, and every command or script that takes a
+/// member away use this one computation.
+///
+/// What signing needs:
+///
+/// | when                  | signing needs                                                                    |
+/// |-----------------------|----------------------------------------------------------------------------------|
+/// | always                | a majority of the voters, and one voter that is no witness                       |
+/// | for a whole key       | one member on which the key works                                                |
+/// | for a threshold key   | as many fitting shares as the threshold                                          |
+/// | for all keys together | one member on which all of them work, because only the leader signs              |
+/// | after a failure       | all of this among members that can call each other over Raft, in both directions |
+///
+/// A key counts while it is enrolled and not sealed. A whole key that works on no member has nothing to lose, and does
+/// not count.
 public final class Tolerance {
 
     /**

@@ -26,23 +26,23 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves the routes of a member's admin side: those of the table {@link AdminRoute}, and these.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>GET /healthz</td><td>both</td><td>200 while the process runs</td></tr>
- * <tr><td>GET /readyz</td><td>both</td><td>200 when a vote would be signed on every chain, else 503 and the cause</td></tr>
- * <tr><td>GET /healthz/…, /api/chains/…</td><td>both</td><td>{@link StatusRoutes}</td></tr>
- * <tr><td>GET /metrics</td><td>both</td><td>Prometheus text</td></tr>
- * <tr><td>GET /</td><td>both</td><td>the page of the cluster: {@link PageRoutes}</td></tr>
- * </table>
- *
- * Every GET route also takes HEAD. The socket also serves the routes of every {@link RouteGroup}.
- *
- * <p>An expected failure is answered with status 409 and a {@link FailureReport}; a body that does not fit the route, with
- * status 400 and a {@link FailureReport}.
- */
+/// Serves the routes of a member's admin side: those of the table [AdminRoute], and these.
+///
+/// Routes:
+///
+/// | route           | served on | answer                                                                 |
+/// |-----------------|-----------|------------------------------------------------------------------------|
+/// | GET /healthz    | both      | 200 while the process runs                                             |
+/// | GET /readyz     | both      | 200 when a vote would be signed on every chain, else 503 and the cause |
+/// | GET /healthz/…, | both      | [StatusRoutes]                                                         |
+/// |   /api/chains/… |           |                                                                        |
+/// | GET /metrics    | both      | Prometheus text                                                        |
+/// | GET /           | both      | the page of the cluster: [PageRoutes]                                  |
+///
+/// Every GET route also takes HEAD. The socket also serves the routes of every [RouteGroup].
+///
+/// An expected failure is answered with status 409 and a {@link FailureReport}; a body that does not fit the route,
+/// with status 400 and a {@link FailureReport}.
 public final class AdminRoutes {
     static final int UNAVAILABLE = 503;
     /** A state file has a few hundred bytes; base64 and JSON make it longer. */

@@ -19,29 +19,28 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Brings this member's unused guesses back to the ledger, whoever leads. An open guess makes the ledger refuse every other
- * vote at its position, and a halted chain may wait for that vote.
- *
- * <p>A return promises that no signature has left from the guess and that none ever will. Only the member that made the
- * guess can know that:
- *
- * <table>
- * <caption>Who vouches for a guess</caption>
- * <tr><th>guess<th>why it is never signed
- * <tr><td>of this run<td>{@code Guesses} gave it up, under the lock under which it would sign
- * <tr><td>of an earlier run of this member<td>that run is over, since this one holds the data directory. Its record, which is
- *     durable before a signature leaves, names the guess as made and not as signed. The record of a backup says that only if
- *     the backup was taken in the seconds in which this very guess was open
- * <tr><td>of an earlier run, if the mark is unconfirmed or the home is a copy<td>nobody vouches; {@link GuessCommands} asks
- *     the operator
- * <tr><td>of another member<td>that member asks the leader, and is named by its certificate
- * </table>
- *
- * <p>The promise never expires, and a return ends only the guess that it names. So a return may be late, repeated or lost;
- * it is sent again for as long as the ledger here has the guess. If another leader has signed the guessed bytes meanwhile, it
- * has reserved them first. That ended the guess, and the return changes nothing.
- */
+/// Brings this member's unused guesses back to the ledger, whoever leads. An open guess makes the ledger refuse every
+/// other vote at its position, and a halted chain may wait for that vote.
+///
+/// A return promises that no signature has left from the guess and that none ever will. Only the member that made the
+/// guess can know that:
+///
+/// Who vouches for a guess:
+///
+/// | guess                               | why it is never signed                                                    |
+/// |-------------------------------------|---------------------------------------------------------------------------|
+/// | of this run                         | `Guesses` gave it up, under the lock under which it would sign            |
+/// | of an earlier run of this member    | that run is over, since this one holds the data directory. Its record,    |
+/// |                                     |   which is durable before a signature leaves, names the guess as made and |
+/// |                                     |   not as signed. The record of a backup says that only if the backup was  |
+/// |                                     |   taken in the seconds in which this very guess was open                  |
+/// | of an earlier run, if the mark is   | nobody vouches; [GuessCommands] asks the operator                         |
+/// |   unconfirmed or the home is a copy |                                                                           |
+/// | of another member                   | that member asks the leader, and is named by its certificate              |
+///
+/// The promise never expires, and a return ends only the guess that it names. So a return may be late, repeated or
+/// lost; it is sent again for as long as the ledger here has the guess. If another leader has signed the guessed bytes
+/// meanwhile, it has reserved them first. That ended the guess, and the return changes nothing.
 public final class GuessReturns implements PeerService<Command.Return, Nothing> {
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 

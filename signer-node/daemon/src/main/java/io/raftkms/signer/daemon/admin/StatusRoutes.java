@@ -12,21 +12,20 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The questions of the status, for probes and monitors. They answer at once, from {@link ClusterView#recent}. Only
- * {@code /healthz/member} asks the other members first, because a restart may depend on its answer.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>GET /healthz/verdict</td><td>503 if the verdict is DOWN, or with {@code ?fail=degraded} if it is not OK; else 200</td></tr>
- * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause</td></tr>
- * <tr><td>GET /healthz/member</td><td>200 if this member is in service, else 503 and the cause: {@link MemberHealth}</td></tr>
- * <tr><td>GET /healthz/chains/ID</td><td>200 if the chain signs, else 503 with its state and the cause</td></tr>
- * <tr><td>GET /api/chains/ID</td><td>{@link ChainStatus}</td></tr>
- * </table>
- *
- * A chain that the cluster does not know is answered with 404.
- */
+/// The questions of the status, for probes and monitors. They answer at once, from [ClusterView#recent]. Only
+/// `/healthz/member` asks the other members first, because a restart may depend on its answer.
+///
+/// Routes:
+///
+/// | route                  | answer                                                                              |
+/// |------------------------|-------------------------------------------------------------------------------------|
+/// | GET /healthz/verdict   | 503 if the verdict is DOWN, or with `?fail=degraded` if it is not OK; else 200      |
+/// | GET /healthz/cluster   | 200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause |
+/// | GET /healthz/member    | 200 if this member is in service, else 503 and the cause: [MemberHealth]            |
+/// | GET /healthz/chains/ID | 200 if the chain signs, else 503 with its state and the cause                       |
+/// | GET /api/chains/ID     | [ChainStatus]                                                                       |
+///
+/// A chain that the cluster does not know is answered with 404.
 final class StatusRoutes {
     private static final int UNKNOWN_CHAIN = 404;
 

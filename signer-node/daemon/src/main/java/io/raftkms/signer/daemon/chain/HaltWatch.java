@@ -19,23 +19,24 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/**
- * Applies the {@link HaltRule} for the status. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
- * of the chain's usual block intervals, but between 10 seconds and 2 minutes. Only time that this member has watched
- * counts, so a wrong clock cannot show a halt. A chain without any block is judged once the cluster has signed on it.
- *
- * <table>
- * <caption>The first row that applies decides</caption>
- * <tr><td>quiet for less than the patience<td>running; unknown if only an old block was seen so far
- * <tr><td>a node has shown a higher block, or the cluster has signed above the next height<td>the node is behind
- * <tr><td>the node has not begun the next height, as on a chain without empty blocks<td>running
- * <tr><td>the node has been deciding the next height for half of the patience<td>halted
- * <tr><td>{@code /consensus_state} cannot be read, and the blocks used to come regularly or the first one is missing<td>halted
- * <tr><td>anything else<td>unknown
- * </table>
- *
- * <p>A node that has lost its peers, or whose consensus has failed, shows all of this too. See {@link #isCorroborated}.
- */
+/// Applies the [HaltRule] for the status. The chain is *quiet* while no node shows a new block. The *patience* is five
+/// of the chain's usual block intervals, but between 10 seconds and 2 minutes. Only time that this member has watched
+/// counts, so a wrong clock cannot show a halt. A chain without any block is judged once the cluster has signed on it.
+///
+/// The first row that applies decides:
+///
+/// | if                                                                               | then                        |
+/// |----------------------------------------------------------------------------------|-----------------------------|
+/// | quiet for less than the patience                                                 | running; unknown if only an |
+/// |                                                                                  |   old block was seen so far |
+/// | a node has shown a higher block, or the cluster has signed above the next height | the node is behind          |
+/// | the node has not begun the next height, as on a chain without empty blocks       | running                     |
+/// | the node has been deciding the next height for half of the patience              | halted                      |
+/// | `/consensus_state` cannot be read, and the blocks used to come regularly or the  | halted                      |
+/// |   first one is missing                                                           |                             |
+/// | anything else                                                                    | unknown                     |
+///
+/// A node that has lost its peers, or whose consensus has failed, shows all of this too. See [#isCorroborated].
 final class HaltWatch {
     static final Duration LEAST_PATIENCE = Duration.ofSeconds(10);
     private static final Duration MOST_PATIENCE = Duration.ofMinutes(2);

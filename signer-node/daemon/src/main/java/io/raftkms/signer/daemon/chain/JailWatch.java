@@ -24,21 +24,20 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Reads each validator's record in x/slashing, on the leader and apart from the commit check. It only serves the status, and
- * a chain whose record cannot be read raises no warning.
- *
- * <table>
- * <caption>When a record is due again</caption>
- * <tr><td>the validator has entered or left the set<td>at once
- * <tr><td>it has missed a block since the last read<td>after {@link #MISSING}
- * <tr><td>it is outside the set or jailed, or the window has a miss<td>after {@link #CHANGING}
- * <tr><td>otherwise, also without x/slashing<td>after {@link #CALM}
- * </table>
- *
- * <p>A record that has been due for {@link #PATIENCE} is no longer shown. While RPC fails, the last record stays,
- * and the status continues it by the clock.
- */
+/// Reads each validator's record in x/slashing, on the leader and apart from the commit check. It only serves the
+/// status, and a chain whose record cannot be read raises no warning.
+///
+/// When a record is due again:
+///
+/// | if                                                        | due               |
+/// |-----------------------------------------------------------|-------------------|
+/// | the validator has entered or left the set                 | at once           |
+/// | it has missed a block since the last read                 | after [#MISSING]  |
+/// | it is outside the set or jailed, or the window has a miss | after [#CHANGING] |
+/// | otherwise, also without x/slashing                        | after [#CALM]     |
+///
+/// A record that has been due for [#PATIENCE] is no longer shown. While RPC fails, the last record stays, and the
+/// status continues it by the clock.
 @NullMarked
 public final class JailWatch {
     static final Duration MISSING = Duration.ofSeconds(10);

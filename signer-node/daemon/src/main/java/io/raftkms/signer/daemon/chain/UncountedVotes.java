@@ -7,20 +7,20 @@ import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Whether a chain without new blocks fails to count one key's votes. If the chain needs those votes, no commit ever shows
- * that they are missing.
- *
- * <table>
- * <caption>The first row that applies decides; a look is taken every five seconds</caption>
- * <tr><td>the key is not known to be a validator<td>no
- * <tr><td>at the look before, the cluster had signed no vote at the open height<td>no
- * <tr><td>the node shows the votes for that height<td>yes if none of them is the key's
- * <tr><td>the key has more than two thirds of the voting power<td>yes if its last vote is still the same prevote: a node
- *     that counted it would have asked for the precommit
- * <tr><td>anything else<td>no
- * </table>
- */
+/// Whether a chain without new blocks fails to count one key's votes. If the chain needs those votes, no commit ever
+/// shows that they are missing.
+///
+/// The first row that applies decides; a look is taken every five seconds:
+///
+/// | if                                                   | then                                                   |
+/// |------------------------------------------------------|--------------------------------------------------------|
+/// | the key is not known to be a validator               | no                                                     |
+/// | at the look before, the cluster had signed no vote   | no                                                     |
+/// |   at the open height                                 |                                                        |
+/// | the node shows the votes for that height             | yes if none of them is the key's                       |
+/// | the key has more than two thirds of the voting power | yes if its last vote is still the same prevote: a node |
+/// |                                                      |   that counted it would have asked for the precommit   |
+/// | anything else                                        | no                                                     |
 final class UncountedVotes {
     private final String address;
     private Optional<HeightRoundStep> signedBefore = Optional.empty();

@@ -38,23 +38,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Compares commits with what the cluster signed with one key.
- *
- * <table>
- * <caption>The first row that applies decides</caption>
- * <tr><td>no precommit of the key; the cluster signed one at the height, and not before a rollback<td>late
- * <tr><td>no precommit of the key; everything signed at the height is known<td>missing
- * <tr><td>exactly the vote that the cluster signed at the position<td>in time
- * <tr><td>{@link SecondSignerRule} finds a second signer<td>foreign
- * <tr><td>anything else<td>unknown
- * </table>
- *
- * <p>A node that lags shows the last votes of a stopped signer as if they were new. So the rule's watch begins again
- * whenever another signer may just have been stopped.
- *
- * <p>If votes have no time, a copy of the key that casts the same vote as the cluster cannot be seen.
- */
+/// Compares commits with what the cluster signed with one key.
+///
+/// The first row that applies decides:
+///
+/// | if                                                                                       | then    |
+/// |------------------------------------------------------------------------------------------|---------|
+/// | no precommit of the key; the cluster signed one at the height, and not before a rollback | late    |
+/// | no precommit of the key; everything signed at the height is known                        | missing |
+/// | exactly the vote that the cluster signed at the position                                 | in time |
+/// | [SecondSignerRule] finds a second signer                                                 | foreign |
+/// | anything else                                                                            | unknown |
+///
+/// A node that lags shows the last votes of a stopped signer as if they were new. So the rule's watch begins again
+/// whenever another signer may just have been stopped.
+///
+/// If votes have no time, a copy of the key that casts the same vote as the cluster cannot be seen.
 final class WatchedKey {
 
     /** The clock of the stopped signer's node may be ahead of this member's. */

@@ -9,17 +9,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Decides whether a removed definition still hides a chain with the same id in a member's file. It must hide the tables that
- * an adoption left behind: their links would compete with the chain's next signer.
- *
- * <table>
- * <caption>The first row that matches decides</caption>
- * <tr><td>the file or the ledger has a different key for the chain, which is not sealed<td>the file applies
- * <tr><td>the file has the definition's key, which signs again and has outlasted a different key<td>the file applies
- * <tr><td>otherwise<td>the chain stays hidden
- * </table>
- */
+/// Decides whether a removed definition still hides a chain with the same id in a member's file. It must hide the
+/// tables that an adoption left behind: their links would compete with the chain's next signer.
+///
+/// The first row that matches decides:
+///
+/// | if                                                                                     | then                   |
+/// |----------------------------------------------------------------------------------------|------------------------|
+/// | the file or the ledger has a different key for the chain, which is not sealed          | the file applies       |
+/// | the file has the definition's key, which signs again and has outlasted a different key | the file applies       |
+/// | otherwise                                                                              | the chain stays hidden |
 public final class RemovedChains {
     private RemovedChains() {}
 

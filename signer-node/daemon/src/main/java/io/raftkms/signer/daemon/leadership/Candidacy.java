@@ -16,28 +16,27 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Collects the reasons against this member as leader, and decides whether it stands for election. The reasons are
- * preferences: a cluster that could sign must not be silent because of them.
- *
- * <table>
- * <caption>Does this member stand for election? The first row that matches decides</caption>
- * <tr><td>nothing speaks against it</td><td>yes</td></tr>
- * <tr><td>it can create no files, so it could not record its vote</td><td>no</td></tr>
- * <tr><td>no leader was heard for {@link FailoverBudget#unfitStands} ({@link FailoverBudget#unfitStandsAtStart}
- *     before the first leader since the start)</td><td>yes: no better member was elected, for example because this one
- *     alone has the newest entries</td></tr>
- * <tr><td>the leader signs with fewer of the enrolled keys, and no member against which nothing speaks signs with as
- *     many</td><td>yes: the leader transfers leadership to it</td></tr>
- * <tr><td>otherwise</td><td>no</td></tr>
- * </table>
- *
- * <p>This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are in doubt
- * never gets as far as Raft. {@link LeadershipPolicy} says what a member does that leads against a reason.
- *
- * <p>Nothing is signed while a witness alone has the newest entries. So it hurries: after the first leader it stands when
- * none was heard for {@link FailoverBudget#witnessStands}.
- */
+/// Collects the reasons against this member as leader, and decides whether it stands for election. The reasons are
+/// preferences: a cluster that could sign must not be silent because of them.
+///
+/// Does this member stand for election? The first row that matches decides:
+///
+/// | if                                                       | stands                                          |
+/// |----------------------------------------------------------|-------------------------------------------------|
+/// | nothing speaks against it                                | yes                                             |
+/// | it can create no files, so it could not record its vote  | no                                              |
+/// | no leader was heard for [FailoverBudget#unfitStands]     | yes: no better member was elected, for example  |
+/// |   ([FailoverBudget#unfitStandsAtStart] before the first  |   because this one alone has the newest entries |
+/// |   leader since the start)                                |                                                 |
+/// | the leader signs with fewer of the enrolled keys, and no | yes: the leader transfers leadership to it      |
+/// |   member against which nothing speaks signs with as many |                                                 |
+/// | otherwise                                                | no                                              |
+///
+/// This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are in doubt
+/// never gets as far as Raft. [LeadershipPolicy] says what a member does that leads against a reason.
+///
+/// Nothing is signed while a witness alone has the newest entries. So it hurries: after the first leader it stands when
+/// none was heard for [FailoverBudget#witnessStands].
 public final class Candidacy {
 
     /** Other members are asked at every fourth look. */

@@ -18,35 +18,36 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Watches the disk of the data directory: its free space, and how fast it forces the log.
- *
- * <table>
- * <caption>What happens at each level of free space</caption>
- * <tr><td>below the warning level</td><td>a WARN line, once each time</td></tr>
- * <tr><td>below the floor</td><td>an alarm; leadership moves to a member with space, and this one stands for election
- *     only if no better one leads: {@link Candidacy}</td></tr>
- * <tr><td>no more files can be created</td><td>the same, but it never stands for election until they can</td></tr>
- * <tr><td>the directory cannot be written for another reason</td><td>the process ends</td></tr>
- * </table>
- *
- * A member that does not stand for election still votes and replicates: its copy of the log counts. If all members have
- * little space, the present leader goes on signing, and if it ends, another member takes over. So little space alone
- * never stops a cluster; only a failed write does.
- *
- * <p>An entry is committed only after the leader itself has forced it, so a leader with a slow disk delays every vote,
- * and it still sends heartbeats, so nobody else stands for election. A leader whose disk hangs gives up by itself, in
- * {@code StalledLeader}. This class raises the alarm, and keeps leadership away until the disk has proved to be fast.
- *
- * <table>
- * <caption>What happens after a slow fsync</caption>
- * <tr><td>one took longer than {@link #SLOW}</td><td>nothing: that happens on shared volumes</td></tr>
- * <tr><td>the next one did, too, or one has not returned for {@link #STUCK}</td><td>an alarm, and a reason against
- *     this member as leader</td></tr>
- * <tr><td>{@value #FAST_AGAIN} in a row were fast, and none was slow for {@link #PROBATION}</td><td>no reason
- *     any more</td></tr>
- * </table>
- */
+/// Watches the disk of the data directory: its free space, and how fast it forces the log.
+///
+/// What happens at each level of free space:
+///
+/// | if                           | then                                                                       |
+/// |------------------------------|----------------------------------------------------------------------------|
+/// | below the warning level      | a WARN line, once each time                                                |
+/// | below the floor              | an alarm; leadership moves to a member with space, and this one stands for |
+/// |                              |   election only if no better one leads: [Candidacy]                        |
+/// | no more files can be created | the same, but it never stands for election until they can                  |
+/// | the directory cannot be      | the process ends                                                           |
+/// |   written for another reason |                                                                            |
+///
+/// A member that does not stand for election still votes and replicates: its copy of the log counts. If all members
+/// have little space, the present leader goes on signing, and if it ends, another member takes over. So little space
+/// alone never stops a cluster; only a failed write does.
+///
+/// An entry is committed only after the leader itself has forced it, so a leader with a slow disk delays every vote,
+/// and it still sends heartbeats, so nobody else stands for election. A leader whose disk hangs gives up by itself, in
+/// `StalledLeader`. This class raises the alarm, and keeps leadership away until the disk has proved to be fast.
+///
+/// What happens after a slow fsync:
+///
+/// | if                                       | then                                                 |
+/// |------------------------------------------|------------------------------------------------------|
+/// | one took longer than [#SLOW]             | nothing: that happens on shared volumes              |
+/// | the next one did, too, or one has not    | an alarm, and a reason against this member as leader |
+/// |   returned for [#STUCK]                  |                                                      |
+/// | {@value #FAST_AGAIN} in a row were fast, | no reason any more                                   |
+/// |   and none was slow for [#PROBATION]     |                                                      |
 public final class DiskWatch {
     static final Duration SLOW = Duration.ofSeconds(1);
     /** A validator has waited this long already, and a transfer takes a tenth of a second. */

@@ -31,21 +31,20 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tests this member's keys, and reports whether another member signs with more of them.
- *
- * <table>
- * <caption>What a member does that cannot sign with every enrolled key</caption>
- * <tr><td>another member signs with more of them</td><td>{@link Candidacy} decides when it stands for election; as leader,
- *     it follows row 1 of {@link LeadershipPolicy}</td></tr>
- * <tr><td>no member that answers signs with more</td><td>leads like any other member, and signs with the keys that it
- *     has; if other members have the rest, nothing is signed with those, and an alarm names their chains</td></tr>
- * </table>
- *
- * A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
- * unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
- * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys.
- */
+/// Tests this member's keys, and reports whether another member signs with more of them.
+///
+/// What a member does that cannot sign with every enrolled key:
+///
+/// | if                     | then                                                                                    |
+/// |------------------------|-----------------------------------------------------------------------------------------|
+/// | another member signs   | [Candidacy] decides when it stands for election; as leader, it follows row 1 of         |
+/// |   with more of them    |   [LeadershipPolicy]                                                                    |
+/// | no member that answers | leads like any other member, and signs with the keys that it has; if other members have |
+/// |   signs with more      |   the rest, nothing is signed with those, and an alarm names their chains               |
+///
+/// A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
+/// unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
+/// rotation moves nothing. [JointTests] limits the self-tests of threshold keys.
 public final class KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KeyWatch.class);
     private static final Duration PATIENCE = FailoverBudget.KEY_FAILURE;

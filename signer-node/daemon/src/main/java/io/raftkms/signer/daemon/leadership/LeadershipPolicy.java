@@ -12,62 +12,83 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Decides whether a leader transfers leadership by itself, and to whom: a pure function of the facts. A member that does
- * not lead always stays. A leader first asks the other members for a successor, and moves when the answer comes. So a
- * leader without a cause asks nobody.
- *
- * <table>
- * <caption>The policy. If several rows are due, they ask in this order. No row waits for the answer to another.</caption>
- * <tr><th>#<th>cause<th>applies if<th>asks<th>successor<th>moves
- * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>{@link KeyWatch} compares
- *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once;
- *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next, and a new
- *     leader first waits as the second table says
- * <tr><td>2<td>{@link Cause#WITNESS}<td>this member is a witness, so nothing is signed<td>every 250 ms<td>signs with more
- *     keys, or else could lead<td>if the successor is up to date
- * <tr><td>3<td>{@link Cause#UNFIT}<td>its disk is full or slow, it is drained, or it has {@code never_leader}; unless row 2
- *     applies, or another member has more keys<td>every second<td>could lead<td>if two answers in a row name the same
- *     successor, and it is up to date
- * <tr><td>4<td>{@link Cause#NOT_CALLED}<td>another voter cannot call this member<td>at once, then every minute<td>could
- *     lead<td>if the successor is up to date
- * <tr><td>5<td>{@link Cause#NO_NODE}<td>only the leader dials the validator nodes, and it reaches none<td>after its turn: 10
- *     s, doubled after each turn up to 5 min, until it reaches a node<td>the next in the order of ids that could lead<td>at
- *     once
- * <tr><td>6<td>{@link Cause#REQUESTS}<td>the last minute had at least {@value #LEAST} requests, and three quarters came by
- *     the links of one other member<td>after leading for 10 s, or for 5 min if it has tried this move before; then right
- *     after a precommit, or at the next count 5 s later<td>that member, if it could lead<td>if the successor is up to date
- * </table>
- *
- * <p>A member "could lead" if it answers, signs with as many keys, has disk space, and is neither drained nor configured
- * with {@code never_leader}. Only a ready leader asks, except in rows 1 and 4. {@link TransferAttempts} drops a move while
- * another is under way, and for 1 s after a failed one that has delayed signatures, doubled after each such failure
- * up to 64 s.
- *
- * <p>Rows 3 and 4 prefer a {@link FailoverBudget#WARM warm} successor, as do a stop, a drain, and a transfer without a
- * target. Row 6 waits for {@link #leastWarmth}. In the other rows votes are being lost, so a cold successor will do.
- *
- * <p>Row 3 needs two answers because a member that is being drained transfers leadership itself, and this must not come in
- * between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it reaches
- * a node, and the nodes themselves may be down. Row 6 saves forwarding to another site; after a precommit, the node asks
- * for nothing until the next height.
- *
- * <p>Row 1 must not move leadership in a circle. Only the leader's keys are under load, so under too much load the keys of
- * every follower look better. A new leader therefore suspects that a fault has come with the leadership. It counts as new
- * for 15 s after it took over from another member, doubled for each of its own recent handovers, up to 60 s.
- *
- * <table>
- * <caption>When a new leader hands over because of a key. The first row that matches decides</caption>
- * <tr><td>the key is missing, has produced an invalid signature, or was failing before this member led<td>at once
- * <tr><td>a threshold key is late<td>when it is no longer new: the next leader would work with the same busy members
- * <tr><td>the previous leader cannot sign with the key either, and this member has not handed over lately<td>at once: the
- *     fault has stayed behind, so it is not caused by leading
- * <tr><td>a device has worked for the first 3 s of this leadership, so the last handover has helped<td>at once, unless this
- *     member has handed over twice lately and still signs with other keys
- * <tr><td>otherwise<td>when the key has failed without interruption for {@link FailoverBudget#KEY_PROOF}, doubled likewise.
- *     A device passes a self-test in that time if it was only overloaded
- * </table>
- */
+/// Decides whether a leader transfers leadership by itself, and to whom: a pure function of the facts. A member that
+/// does not lead always stays. A leader first asks the other members for a successor, and moves when the answer comes.
+/// So a leader without a cause asks nobody.
+///
+/// The policy. If several rows are due, they ask in this order. No row waits for the answer to another:
+///
+/// | # | cause              | applies if              | asks                  | successor       | moves               |
+/// |---|--------------------|-------------------------|-----------------------|-----------------|---------------------|
+/// | 1 | [Cause#KEYS]       | an enrolled key is      | [KeyWatch] compares   | signs with more | at once; but not    |
+/// |   |                    |   missing here, or does |   keys on every       |   keys, even if |   for 2 s after a   |
+/// |   |                    |   not sign              |   member, at once and |   it should not |   reload has taken  |
+/// |   |                    |                         |   then every 500 ms   |   lead          |   an enrolled key   |
+/// |   |                    |                         |                       |                 |   away, because the |
+/// |   |                    |                         |                       |                 |   other members may |
+/// |   |                    |                         |                       |                 |   be next, and a    |
+/// |   |                    |                         |                       |                 |   new leader first  |
+/// |   |                    |                         |                       |                 |   waits as the      |
+/// |   |                    |                         |                       |                 |   second table says |
+/// | 2 | [Cause#WITNESS]    | this member is a        | every 250 ms          | signs with more | if the successor is |
+/// |   |                    |   witness, so nothing   |                       |   keys, or else |   up to date        |
+/// |   |                    |   is signed             |                       |   could lead    |                     |
+/// | 3 | [Cause#UNFIT]      | its disk is full or     | every second          | could lead      | if two answers in a |
+/// |   |                    |   slow, it is drained,  |                       |                 |   row name the same |
+/// |   |                    |   or it has             |                       |                 |   successor, and it |
+/// |   |                    |   `never_leader`;       |                       |                 |   is up to date     |
+/// |   |                    |   unless row 2 applies, |                       |                 |                     |
+/// |   |                    |   or another member has |                       |                 |                     |
+/// |   |                    |   more keys             |                       |                 |                     |
+/// | 4 | [Cause#NOT_CALLED] | another voter cannot    | at once, then every   | could lead      | if the successor is |
+/// |   |                    |   call this member      |   minute              |                 |   up to date        |
+/// | 5 | [Cause#NO_NODE]    | only the leader dials   | after its turn: 10 s, | the next in the | at once             |
+/// |   |                    |   the validator nodes,  |   doubled after each  |   order of ids  |                     |
+/// |   |                    |   and it reaches none   |   turn up to 5 min,   |   that could    |                     |
+/// |   |                    |                         |   until it reaches a  |   lead          |                     |
+/// |   |                    |                         |   node                |                 |                     |
+/// | 6 | [Cause#REQUESTS]   | the last minute had at  | after leading for 10  | that member, if | if the successor is |
+/// |   |                    |   least {@value #LEAST} |   s, or for 5 min if  |   it could lead |   up to date        |
+/// |   |                    |   requests, and three   |   it has tried this   |                 |                     |
+/// |   |                    |   quarters came by the  |   move before; then   |                 |                     |
+/// |   |                    |   links of one other    |   right after a       |                 |                     |
+/// |   |                    |   member                |   precommit, or at    |                 |                     |
+/// |   |                    |                         |   the next count 5 s  |                 |                     |
+/// |   |                    |                         |   later               |                 |                     |
+///
+/// A member "could lead" if it answers, signs with as many keys, has disk space, and is neither drained nor configured
+/// with `never_leader`. Only a ready leader asks, except in rows 1 and 4. [TransferAttempts] drops a move while another
+/// is under way, and for 1 s after a failed one that has delayed signatures, doubled after each such failure up to 64
+/// s.
+///
+/// Rows 3 and 4 prefer a [warm][FailoverBudget#WARM] successor, as do a stop, a drain, and a transfer without a target.
+/// Row 6 waits for [#leastWarmth]. In the other rows votes are being lost, so a cold successor will do.
+///
+/// Row 3 needs two answers because a member that is being drained transfers leadership itself, and this must not come
+/// in between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it
+/// reaches a node, and the nodes themselves may be down. Row 6 saves forwarding to another site; after a precommit, the
+/// node asks for nothing until the next height.
+///
+/// Row 1 must not move leadership in a circle. Only the leader's keys are under load, so under too much load the keys
+/// of every follower look better. A new leader therefore suspects that a fault has come with the leadership. It counts
+/// as new for 15 s after it took over from another member, doubled for each of its own recent handovers, up to 60 s.
+///
+/// When a new leader hands over because of a key. The first row that matches decides:
+///
+/// | if                                                 | then                                                        |
+/// |----------------------------------------------------|-------------------------------------------------------------|
+/// | the key is missing, has produced an invalid        | at once                                                     |
+/// |   signature, or was failing before this member led |                                                             |
+/// | a threshold key is late                            | when it is no longer new: the next leader would work with   |
+/// |                                                    |   the same busy members                                     |
+/// | the previous leader cannot sign with the key       | at once: the fault has stayed behind, so it is not caused   |
+/// |   either, and this member has not handed over      |   by leading                                                |
+/// |   lately                                           |                                                             |
+/// | a device has worked for the first 3 s of this      | at once, unless this member has handed over twice lately    |
+/// |   leadership, so the last handover has helped      |   and still signs with other keys                           |
+/// | otherwise                                          | when the key has failed without interruption for            |
+/// |                                                    |   [FailoverBudget#KEY_PROOF], doubled likewise. A device    |
+/// |                                                    |   passes a self-test in that time if it was only overloaded |
 final class LeadershipPolicy {
     static final Duration WITNESS_INTERVAL = Duration.ofMillis(250);
     static final Duration UNFIT_INTERVAL = Duration.ofSeconds(1);

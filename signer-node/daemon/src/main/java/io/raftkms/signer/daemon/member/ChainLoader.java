@@ -55,21 +55,23 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Opens the keys and plans the links of a member's chains. A fault in a chain of the file fails the start or the reload.
- * A fault in a chain that the cluster defines never does: it becomes the status of that chain. Not thread-safe.
- *
- * <table>
- * <caption>The key of a defined chain, and that of its pending rotation: the first row that applies</caption>
- * <tr><td>neither the definition nor a file has changed<td>as before
- * <tr><td>an earlier chain has the key<td>the same object, so that a key is never open in two forms
- * <tr><td>a provider of the file has the public key, unless only a pushed file has the defined form<td>that key
- * <tr><td>the pushed file is open already, and has not changed<td>the open key
- * <tr><td>the pushed file can be opened<td>its key
- * <tr><td>a file or device has failed, and the key is still open<td>the open key, until the member stops
- * <tr><td>otherwise<td>none
- * </table>
- */
+/// Opens the keys and plans the links of a member's chains. A fault in a chain of the file fails the start or the
+/// reload. A fault in a chain that the cluster defines never does: it becomes the status of that chain. Not
+/// thread-safe.
+///
+/// The key of a defined chain, and that of its pending rotation: the first row that applies:
+///
+/// | if                                                   | key                                                       |
+/// |------------------------------------------------------|-----------------------------------------------------------|
+/// | neither the definition nor a file has changed        | as before                                                 |
+/// | an earlier chain has the key                         | the same object, so that a key is never open in two forms |
+/// | a provider of the file has the public key, unless    | that key                                                  |
+/// |   only a pushed file has the defined form            |                                                           |
+/// | the pushed file is open already, and has not changed | the open key                                              |
+/// | the pushed file can be opened                        | its key                                                   |
+/// | a file or device has failed, and the key is still    | the open key, until the member stops                      |
+/// |   open                                               |                                                           |
+/// | otherwise                                            | none                                                      |
 final class ChainLoader {
     private static final Logger LOG = LoggerFactory.getLogger(ChainLoader.class);
 

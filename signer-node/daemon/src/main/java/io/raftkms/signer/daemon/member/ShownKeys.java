@@ -12,25 +12,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * The keys that validator nodes may see. A node takes the key that it sees for its own. If that is not the enrolled
- * one, the node takes itself for another validator and never votes. The first matching row applies.
- *
- * <table>
- * <caption>Is the key of a link shown?</caption>
- * <tr><th>condition<th>shown
- * <tr><td>the key is enrolled on the chain, according to the ledger or to this member's records from before its
- *     start<td>yes
- * <tr><td>the ledger is not complete again, and this member's records contain a key that it does not have now<td>not
- *     yet
- * <tr><td>a key is enrolled on the chain and not sealed, and this member does not have it: the link's key lies in its
- *     place<td>no
- * <tr><td>no key is enrolled on the chain, or only keys that this member has, too<td>yes: a new validator
- * </table>
- *
- * <p>A starting node gives its signer only 3 s, whether there is a leader or not. So the watermark is read before any
- * port opens, and a member with the enrolled key can answer at once.
- */
+/// The keys that validator nodes may see. A node takes the key that it sees for its own. If that is not the enrolled
+/// one, the node takes itself for another validator and never votes. The first matching row applies.
+///
+/// Is the key of a link shown?
+///
+/// | condition                                                               | shown                |
+/// |-------------------------------------------------------------------------|----------------------|
+/// | the key is enrolled on the chain, according to the ledger or to this    | yes                  |
+/// |   member's records from before its start                                |                      |
+/// | the ledger is not complete again, and this member's records contain a   | not yet              |
+/// |   key that it does not have now                                         |                      |
+/// | a key is enrolled on the chain and not sealed, and this member does not | no                   |
+/// |   have it: the link's key lies in its place                             |                      |
+/// | no key is enrolled on the chain, or only keys that this member has, too | yes: a new validator |
+///
+/// A starting node gives its signer only 3 s, whether there is a leader or not. So the watermark is read before any
+/// port opens, and a member with the enrolled key can answer at once.
 final class ShownKeys {
     /**
      * The keys from which to choose.

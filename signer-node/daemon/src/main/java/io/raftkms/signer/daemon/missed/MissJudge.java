@@ -21,27 +21,30 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Names the cause of each missed block and lost proposal, in the order of the blocks. It looks at the time from when the
- * signature was due until it was made, or until the next block.
- *
- * <table>
- * <caption>The first row that applies decides</caption>
- * <tr><td>the block is part of a takeover<td>takeover
- * <tr><td>the request was refused, and not merely for being late<td>cluster
- * <tr><td>the signature was made in time, or many other validators were late too<td>not included; node if it stopped right afterwards
- * <tr><td>the node did not listen, was syncing, or hung before and after another part's fault<td>node
- * <tr><td>no member had a leader<td>cluster
- * <tr><td>no member heard the relay<td>relay
- * <tr><td>the sum of the node's waits was too much for the chain, and the node was not silent for longer<td>see {@link NodeWaits}
- * <tr><td>the process with the link did not run<td>relay or cluster
- * <tr><td>the node has just had to wait for its signer, and was catching up<td>the cause of that wait
- * <tr><td>the node was silent<td>node; unknown if the way to it was not measured or not observed
- * </table>
- *
- * <p>Recovery from an outage is slow: connections are opened again, and the node asks for old votes back to back. So for a
- * while, slowness does not move the blame to another part.
- */
+/// Names the cause of each missed block and lost proposal, in the order of the blocks. It looks at the time from when
+/// the signature was due until it was made, or until the next block.
+///
+/// The first row that applies decides:
+///
+/// | if                                                                     | cause                                  |
+/// |------------------------------------------------------------------------|----------------------------------------|
+/// | the block is part of a takeover                                        | takeover                               |
+/// | the request was refused, and not merely for being late                 | cluster                                |
+/// | the signature was made in time, or many other validators were late too | not included; node if it stopped right |
+/// |                                                                        |   afterwards                           |
+/// | the node did not listen, was syncing, or hung before and after another | node                                   |
+/// |   part's fault                                                         |                                        |
+/// | no member had a leader                                                 | cluster                                |
+/// | no member heard the relay                                              | relay                                  |
+/// | the sum of the node's waits was too much for the chain, and the node   | see [NodeWaits]                        |
+/// |   was not silent for longer                                            |                                        |
+/// | the process with the link did not run                                  | relay or cluster                       |
+/// | the node has just had to wait for its signer, and was catching up      | the cause of that wait                 |
+/// | the node was silent                                                    | node; unknown if the way to it was not |
+/// |                                                                        |   measured or not observed             |
+///
+/// Recovery from an outage is slow: connections are opened again, and the node asks for old votes back to back. So for
+/// a while, slowness does not move the blame to another part.
 @NullMarked
 final class MissJudge {
     /** The least time that a recovery may take. After a longer fault, it may take as long as the fault. */

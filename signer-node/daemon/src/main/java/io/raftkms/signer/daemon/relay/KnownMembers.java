@@ -48,19 +48,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
- * who leads, which chains there are, and who the members are now. {@link LinkKeys} derives the links' keys from the answers.
- *
- * <table>
- * <caption>The order in which members are asked for a signature</caption>
- * <tr><td>a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to
- *     it</td></tr>
- * <tr><td>the leader</td></tr>
- * <tr><td>the other members that answer and have the key, the nearest first</td></tr>
- * <tr><td>all others: they may be back by now</td></tr>
- * </table>
- */
+/// What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
+/// who leads, which chains there are, and who the members are now. [LinkKeys] derives the links' keys from the answers.
+///
+/// The order in which members are asked for a signature:
+///
+/// 1. a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to it
+/// 2. the leader
+/// 3. the other members that answer and have the key, the nearest first
+/// 4. all others: they may be back by now
 public final class KnownMembers implements RelayTargets, AutoCloseable {
     static final Duration PAUSE = Duration.ofSeconds(1);
     /** While there is no leader or no answer, a change has to be noticed sooner. */

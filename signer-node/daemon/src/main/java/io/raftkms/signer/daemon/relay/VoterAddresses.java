@@ -10,22 +10,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/**
- * Decides which peer ports a relay takes for those of the voters. One member can add an address, but it cannot keep the
- * relay away from another member. Only a member that hears a leader is known to be up to date, so no other answer
- * counts.
- *
- * <table>
- * <caption>Whether an address belongs to a voter. The first matching row applies.</caption>
- * <tr><td>the newest reported membership lists it<td>yes
- * <tr><td>two members omit it<td>no
- * <tr><td>two members list it<td>yes
- * <tr><td>it is in relay.toml, so the relay asks it anyway<td>no
- * <tr><td>it was the only voter, so no second member can confirm that it has moved<td>no
- * <tr><td>nobody has answered there for {@link #ABANDONED}<td>no
- * <tr><td>otherwise<td>as before
- * </table>
- */
+/// Decides which peer ports a relay takes for those of the voters. One member can add an address, but it cannot keep
+/// the relay away from another member. Only a member that hears a leader is known to be up to date, so no other answer
+/// counts.
+///
+/// Whether an address belongs to a voter. The first matching row applies:
+///
+/// | if                                                                       | voter     |
+/// |--------------------------------------------------------------------------|-----------|
+/// | the newest reported membership lists it                                  | yes       |
+/// | two members omit it                                                      | no        |
+/// | two members list it                                                      | yes       |
+/// | it is in relay.toml, so the relay asks it anyway                         | no        |
+/// | it was the only voter, so no second member can confirm that it has moved | no        |
+/// | nobody has answered there for [#ABANDONED]                               | no        |
+/// | otherwise                                                                | as before |
 final class VoterAddresses {
     /** A cluster with one voter with keys has no second member that could confirm a removal. */
     static final Duration ABANDONED = Duration.ofMinutes(10);

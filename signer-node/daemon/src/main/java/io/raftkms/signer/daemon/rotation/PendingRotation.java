@@ -17,17 +17,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Reads from a chain whether one rotation is due. Thread-safe.
- *
- * <table>
- * <caption>The validator set of the next block</caption>
- * <tr><th>old key<th>new key<th>the rotation
- * <tr><td>any<td>absent<td>is not due
- * <tr><td>present<td>present<td>is not due: anybody can create a validator with a public key that is in a transaction
- * <tr><td>absent<td>present<td>is due, if the last commit is of this chain
- * </table>
- */
+/// Reads from a chain whether one rotation is due. Thread-safe.
+///
+/// The validator set of the next block:
+///
+/// | old key | new key | the rotation                                                                          |
+/// |---------|---------|---------------------------------------------------------------------------------------|
+/// | any     | absent  | is not due                                                                            |
+/// | present | present | is not due: anybody can create a validator with a public key that is in a transaction |
+/// | absent  | present | is due, if the last commit is of this chain                                           |
 final class PendingRotation {
     /** How long an RPC node may need for a block that the validator node already has. */
     private static final Duration LAG = Duration.ofMillis(250);

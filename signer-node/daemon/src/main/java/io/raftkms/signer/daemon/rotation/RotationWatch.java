@@ -31,24 +31,23 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Completes the pending rotations of this member's chains. Thread-safe.
- *
- * <table>
- * <caption>When the chain is read</caption>
- * <tr><th>occasion<th>by<th>the rotation is written
- * <tr><td>the node asks for its public key, which it does after every block<td>the member that is asked<td>at once, and the
- *     node waits for it
- * <tr><td>every two seconds<td>the leader, and members whose last read was slow or had a warning<td>if two reads in a row
- *     find it due: the RPC node may be ahead of the validator node, which still needs the old key
- * </table>
- *
- * <p>The node cannot go on while it waits. So after one slow read it no longer waits, until a periodic read is fast again.
- * After the log entry, the chain's definition is replaced by one that names only the new key.
- *
- * <p>The newest cancelled rotation is watched like a pending one, but without warnings. If the validator set shows the key
- * of an earlier cancelled rotation, the definition is changed to expect that key, which costs a few blocks.
- */
+/// Completes the pending rotations of this member's chains. Thread-safe.
+///
+/// When the chain is read:
+///
+/// | occasion                          | by                       | the rotation is written                           |
+/// |-----------------------------------|--------------------------|---------------------------------------------------|
+/// | the node asks for its public key, | the member that is asked | at once, and the node waits for it                |
+/// |   which it does after every block |                          |                                                   |
+/// | every two seconds                 | the leader, and members  | if two reads in a row find it due: the RPC node   |
+/// |                                   |   whose last read was    |   may be ahead of the validator node, which still |
+/// |                                   |   slow or had a warning  |   needs the old key                               |
+///
+/// The node cannot go on while it waits. So after one slow read it no longer waits, until a periodic read is fast
+/// again. After the log entry, the chain's definition is replaced by one that names only the new key.
+///
+/// The newest cancelled rotation is watched like a pending one, but without warnings. If the validator set shows the
+/// key of an earlier cancelled rotation, the definition is changed to expect that key, which costs a few blocks.
 public final class RotationWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 

@@ -21,17 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Prepares the rotation of a key. The cluster switches keys by itself. Every method fails with {@link CommandException}.
- *
- * <table>
- * <caption>The steps, and where a repeated command finds the key after each</caption>
- * <tr><td>1. generate the key, and write its backup<td>in the unfinished backup
- * <tr><td>2. push the key<td>likewise; without a backup nobody has seen the key, and a new one is generated
- * <tr><td>3. name the key in the definition<td>in the definition
- * <tr><td>4. wait until every holder can use it, and print the transaction<td>likewise
- * </table>
- */
+/// Prepares the rotation of a key. The cluster switches keys by itself. Every method fails with [CommandException].
+///
+/// The steps, and where a repeated command finds the key after each:
+///
+/// | step                                                             | where the key is                           |
+/// |------------------------------------------------------------------|--------------------------------------------|
+/// | 1. generate the key, and write its backup                        | in the unfinished backup                   |
+/// | 2. push the key                                                  | likewise; without a backup nobody has seen |
+/// |                                                                  |   the key, and a new one is generated      |
+/// | 3. name the key in the definition                                | in the definition                          |
+/// | 4. wait until every holder can use it, and print the transaction | likewise                                   |
 @NullMarked
 public final class ChainRotation {
     public static final String PLANNED = "planned";

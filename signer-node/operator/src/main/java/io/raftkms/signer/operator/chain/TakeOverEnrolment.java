@@ -34,17 +34,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the evidence for a takeover, and runs the member's plans with it. The plans have all the rules and questions.
- *
- * <table>
- * <caption>The evidence; the first row that applies</caption>
- * <tr><td>an option names it<td>that evidence
- * <tr><td>the member's configuration leads to a state file of tmkms, and the key is not enrolled yet<td>that file, unless a
- *     block has a later signature. The operator sees its position and age, and may decline it. A script must name it
- * <tr><td>otherwise<td>the chain's height, which RPC or the node's requests confirm
- * </table>
- */
+/// Finds the evidence for a takeover, and runs the member's plans with it. The plans have all the rules and questions.
+///
+/// The evidence; the first row that applies:
+///
+/// | if                               | evidence                                                               |
+/// |----------------------------------|------------------------------------------------------------------------|
+/// | an option names it               | that evidence                                                          |
+/// | the member's configuration leads | that file, unless a block has a later signature. The operator sees its |
+/// |   to a state file of tmkms, and  |   position and age, and may decline it. A script must name it          |
+/// |   the key is not enrolled yet    |                                                                        |
+/// | otherwise                        | the chain's height, which RPC or the node's requests confirm           |
 @NullMarked
 final class TakeOverEnrolment {
     /** The operator has not seen the questions about a halt in advance, so no option answers them. */

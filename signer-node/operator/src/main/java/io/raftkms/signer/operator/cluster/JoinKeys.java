@@ -17,18 +17,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The part of {@link JoinPlan} that checks what the new member has after the keys were sent, and says how to give it
- * the keys that no command can send. The old member stays until nothing is missing.
- *
- * <table>
- *   <caption>What the new member needs</caption>
- *   <tr><td>a threshold key<td>an open share file, which may be empty
- *   <tr><td>a whole key that is enrolled or belongs to a chain of the cluster, and is not sealed<td>a key that works,
- *       if it works on another member or the old member may have the last working copy
- *   <tr><td>a stored whole key that no chain uses, or that a chain will rotate to<td>a copy
- * </table>
- */
+/// The part of [JoinPlan] that checks what the new member has after the keys were sent, and says how to give it the
+/// keys that no command can send. The old member stays until nothing is missing.
+///
+/// What the new member needs:
+///
+/// | for                                         | it needs                                                          |
+/// |---------------------------------------------|-------------------------------------------------------------------|
+/// | a threshold key                             | an open share file, which may be empty                            |
+/// | a whole key that is enrolled or belongs to  | a key that works, if it works on another member or the old member |
+/// |   a chain of the cluster, and is not sealed |   may have the last working copy                                  |
+/// | a stored whole key that no chain uses, or   | a copy                                                            |
+/// |   that a chain will rotate to               |                                                                   |
 final class JoinKeys {
     private final JoinGoal goal;
     private final ClusterReport report;

@@ -15,32 +15,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The next step of adding or replacing a member, from the status and the leader's verdict on the removal. Nothing is
- * stored between two runs, so an interrupted command is simply run again, on any member with keys. The first row that
- * matches decides.
- *
- * <table>
- *   <caption>The next step</caption>
- *   <tr><td>the asked member is a witness or a listener<td>refuse
- *   <tr><td>the new member is not in the cluster, and:<td>
- *   <tr><td>- neither is the old one, or another member has the address<td>refuse
- *   <tr><td>- its id is unknown<td>find it
- *   <tr><td>- the keys could not do without the old member<td>wait
- *   <tr><td>- otherwise<td>add it
- *   <tr><td>its name belongs to a member with another address or role<td>refuse
- *   <tr><td>it does not answer, or hears no leader<td>wait
- *   <tr><td>this run has not sent it the keys<td>send them
- *   <tr><td>it lacks a key or an empty share file, or the keys could not do without the old member<td>wait
- *   <tr><td>the old member leads<td>move leadership
- *   <tr><td>the old member is in the cluster<td>remove it
- *   <tr><td>the new member lacks a share<td>get the holders' consent
- *   <tr><td>otherwise<td>done
- * </table>
- *
- * <p>The new member is added first, so the cluster never has fewer voters than before. It gets its share last, so the
- * key never has more holders than before: a fifth holder would void the guarantee of 3 of 4.
- */
+/// The next step of adding or replacing a member, from the status and the leader's verdict on the removal. Nothing is
+/// stored between two runs, so an interrupted command is simply run again, on any member with keys. The first row that
+/// matches decides.
+///
+/// The next step:
+///
+/// | if                                                          | step                     |
+/// |-------------------------------------------------------------|--------------------------|
+/// | the asked member is a witness or a listener                 | refuse                   |
+/// | the new member is not in the cluster, and:                  |                          |
+/// | - neither is the old one, or another member has the address | refuse                   |
+/// | - its id is unknown                                         | find it                  |
+/// | - the keys could not do without the old member              | wait                     |
+/// | - otherwise                                                 | add it                   |
+/// | its name belongs to a member with another address or role   | refuse                   |
+/// | it does not answer, or hears no leader                      | wait                     |
+/// | this run has not sent it the keys                           | send them                |
+/// | it lacks a key or an empty share file, or the keys could    | wait                     |
+/// |   not do without the old member                             |                          |
+/// | the old member leads                                        | move leadership          |
+/// | the old member is in the cluster                            | remove it                |
+/// | the new member lacks a share                                | get the holders' consent |
+/// | otherwise                                                   | done                     |
+///
+/// The new member is added first, so the cluster never has fewer voters than before. It gets its share last, so the key
+/// never has more holders than before: a fifth holder would void the guarantee of 3 of 4.
 final class JoinPlan {
     private final JoinGoal goal;
     private final ClusterReport report;

@@ -24,20 +24,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Watches the answers that a command gets, and decides whether the command has outdated the bundles that exist.
- *
- * <table>
- * <caption>What a recovery takes from a bundle</caption>
- * <tr><th>content<th>outdated by
- * <tr><td>chains with their keys, thresholds, nodes and settings<td>a changed definition
- * <tr><td>relays<td>an admission, a revocation
- * <tr><td>keys<td>an enrollment, a seal, an unsealing, a pause, a resumption
- * <tr><td>marks, as lower bounds<td>a lowering; a higher mark changes nothing
- * </table>
- *
- * <p>A bundle has neither members nor shares, so a new bundle would not help after a change of those.
- */
+/// Watches the answers that a command gets, and decides whether the command has outdated the bundles that exist.
+///
+/// What a recovery takes from a bundle:
+///
+/// | content                          | outdated by                                                |
+/// |----------------------------------|------------------------------------------------------------|
+/// | chains with their keys,          | a changed definition                                       |
+/// |   thresholds, nodes and settings |                                                            |
+/// | relays                           | an admission, a revocation                                 |
+/// | keys                             | an enrollment, a seal, an unsealing, a pause, a resumption |
+/// | marks, as lower bounds           | a lowering; a higher mark changes nothing                  |
+///
+/// A bundle has neither members nor shares, so a new bundle would not help after a change of those.
 final class BundleNote {
     /** An export never overwrites a file. */
     private static final DateTimeFormatter STAMP =

@@ -22,21 +22,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Creates a home in the directory where the member will run. That directory can be a mount point, a symbolic link or a
- * child of a directory that the user cannot write to, so it is filled from within and never replaced.
- *
- * <table>
- * <caption>What an interruption leaves, and what the next attempt does</caption>
- * <tr><th>in the directory<th>meaning<th>next attempt
- * <tr><td>{@code .join-draft}<td>the files are incomplete<td>deletes the draft, and begins again
- * <tr><td>{@code .join-ready} with files<td>the files are complete, but not all are in place<td>moves the others
- * <tr><td>an empty {@code .join-ready}<td>the home is complete, but was not reported or started<td>does that
- * </table>
- *
- * <p>raftkms.toml moves last, so no member starts from a part of a home. Nothing outside the draft is ever deleted or
- * overwritten.
- */
+/// Creates a home in the directory where the member will run. That directory can be a mount point, a symbolic link or a
+/// child of a directory that the user cannot write to, so it is filled from within and never replaced.
+///
+/// What an interruption leaves, and what the next attempt does:
+///
+/// | in the directory         | meaning                                               | next attempt                  |
+/// |--------------------------|-------------------------------------------------------|-------------------------------|
+/// | `.join-draft`            | the files are incomplete                              | deletes the draft, and begins |
+/// |                          |                                                       |   again                       |
+/// | `.join-ready` with files | the files are complete, but not all are in place      | moves the others              |
+/// | an empty `.join-ready`   | the home is complete, but was not reported or started | does that                     |
+///
+/// raftkms.toml moves last, so no member starts from a part of a home. Nothing outside the draft is ever deleted or
+/// overwritten.
 public final class HomeInPlace implements AutoCloseable {
     static final String PREFIX = ".join-";
     static final String DRAFT = PREFIX + "draft";

@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The HTTP address of an existing member, as a model for new members. If monitoring reaches the existing member from
- * outside, it must reach a new member in the same way.
- *
- * <table>
- * <caption>Where a new member listens</caption>
- * <tr><th>the existing member listens on<th>the new member listens on
- * <tr><td>every address<td>every address, unless only the new member is on loopback, as in a rehearsal
- * <tr><td>its own address<td>its own address
- * <tr><td>loopback, or an address of another network<td>loopback
- * </table>
- *
- * Members that share a machine need different ports, so a port is inherited only between members that have a machine each.
- *
- * @param host the address at which the other members reach the existing member
- * @param alone whether it is the only member on its machine
- */
+/// The HTTP address of an existing member, as a model for new members. If monitoring reaches the existing member from
+/// outside, it must reach a new member in the same way.
+///
+/// Where a new member listens:
+///
+/// | the existing member listens on | the new member listens on                                                   |
+/// |--------------------------------|-----------------------------------------------------------------------------|
+/// | every address                  | every address, unless only the new member is on loopback, as in a rehearsal |
+/// | its own address                | its own address                                                             |
+/// | loopback, or an address of     | loopback                                                                    |
+/// |   another network              |                                                                             |
+///
+/// Members that share a machine need different ports, so a port is inherited only between members that have a machine
+/// each.
+///
+/// @param host the address at which the other members reach the existing member
+/// @param alone whether it is the only member on its machine
 @NullMarked
 public record HttpModel(SocketAddressText listen, String host, boolean alone) {
     /** @param members those of its cluster, including the model */

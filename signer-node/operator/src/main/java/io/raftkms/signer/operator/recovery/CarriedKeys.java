@@ -36,19 +36,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/**
- * Finds the key files of the new members in the survivors' inventories and among the backups. Closing wipes them.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><th>key<th>each new member with keys gets
- * <tr><td>in a device, or in a file outside the home<td>only its settings
- * <tr><td>whole, and a survivor has it<td>a copy of that file, encrypted or not
- * <tr><td>in the backups<td>the key, or a share of a new split
- * <tr><td>the survivors have enough shares to sign<td>one of those shares, or an empty file for a repair
- * <tr><td>any other<td>nothing; a single share would only be in the way of a later split
- * </table>
- */
+/// Finds the key files of the new members in the survivors' inventories and among the backups. Closing wipes them.
+///
+/// The first row that applies:
+///
+/// | key                                        | each new member with keys gets                                    |
+/// |--------------------------------------------|-------------------------------------------------------------------|
+/// | in a device, or in a file outside the home | only its settings                                                 |
+/// | whole, and a survivor has it               | a copy of that file, encrypted or not                             |
+/// | in the backups                             | the key, or a share of a new split                                |
+/// | the survivors have enough shares to sign   | one of those shares, or an empty file for a repair                |
+/// | any other                                  | nothing; a single share would only be in the way of a later split |
 final class CarriedKeys implements AutoCloseable {
     /** A survivor's file. An encrypted key may not show its public key. */
     private record OldFile(
