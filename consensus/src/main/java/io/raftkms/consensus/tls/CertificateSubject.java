@@ -26,7 +26,7 @@ public record CertificateSubject(Optional<String> commonName, List<String> organ
             List<String> organizations = new ArrayList<>(values(name, "O"));
             organizations.addAll(values(name, "OU"));
             return new CertificateSubject(only, List.copyOf(organizations));
-        } catch (InvalidNameException e) {
+        } catch (InvalidNameException _) {
             return new CertificateSubject(Optional.empty(), List.of());
         }
     }
@@ -34,7 +34,7 @@ public record CertificateSubject(Optional<String> commonName, List<String> organ
     public Optional<MemberId> member() {
         try {
             return commonName.map(MemberId::parse);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

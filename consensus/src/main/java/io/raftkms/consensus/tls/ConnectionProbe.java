@@ -158,7 +158,7 @@ public final class ConnectionProbe {
     /** @throws IOException if there is no TCP connection */
     private Seen attempt(MemberPort to, Duration limit) throws IOException {
         ClusterTrust members = new ClusterTrust(
-                material, clusterId, clock, MemberTls.ofMember(any -> true), known, (fault, why) -> {});
+                material, clusterId, clock, MemberTls.ofMember(_ -> true), known, (_, _) -> {});
         AtomicBoolean late = new AtomicBoolean();
         Socket connection =
                 HostConnection.open(to.address().host(), to.address().port(), limit);
@@ -280,7 +280,7 @@ public final class ConnectionProbe {
             return System.nanoTime() - sentNanos < limit.toNanos() / 4
                     ? ConnectionStage.LARGE_PACKETS_LOST
                     : ConnectionStage.STALLED;
-        } catch (IOException noReply) {
+        } catch (IOException _) {
             return ConnectionStage.STALLED;
         }
     }
@@ -309,7 +309,7 @@ public final class ConnectionProbe {
     private static void close(Socket connection) {
         try {
             connection.close();
-        } catch (IOException alreadyBroken) {
+        } catch (IOException _) {
             // The attempt ends either way.
         }
     }

@@ -57,7 +57,7 @@ public final class InvitedTls {
                     return true;
                 }),
                 new MemberTrust(clusterId, () -> material, clock),
-                (fault, reportedByTheFailedCall) -> {});
+                (_, _) -> {});
         return MemberTls.forChannel(new ReplaceableKey(material), members);
     }
 }

@@ -89,7 +89,7 @@ public final class MemberTls implements MemberCertificates {
         this.keys = new ReplaceableKey(material);
         this.peerPortKeys = new ReplaceableKey(material.showingAuthorities());
         this.trust = storedTrust(settings, () -> this.material, clock);
-        this.members = trusting(member -> true);
+        this.members = trusting(_ -> true);
     }
 
     private static MemberTrust storedTrust(MemberSettings settings, Supplier<TlsMaterial> material, Clock clock) {
@@ -279,7 +279,7 @@ public final class MemberTls implements MemberCertificates {
      * @param admitted whether the key of a relay's self-signed certificate is admitted under its name
      */
     public SslContext forPeerPort(Predicate<RelayIdentity> admitted) throws SSLException {
-        Predicate<X509Certificate> accepted = ofMember(any -> true)
+        Predicate<X509Certificate> accepted = ofMember(_ -> true)
                 .or(certificate -> RelayIdentity.of(certificate).isPresent());
         ClusterTrust issued = accepting(accepted);
         return forPort(peerPortKeys, new PeerPortTrust(issued, admitted));
@@ -486,7 +486,7 @@ public final class MemberTls implements MemberCertificates {
         private boolean isOfOtherAddress(X509Certificate certificate, CertificateException why) {
             try {
                 checkMember(certificate);
-            } catch (CertificateException another) {
+            } catch (CertificateException _) {
                 return false;
             }
             String reason = String.valueOf(why.getMessage());

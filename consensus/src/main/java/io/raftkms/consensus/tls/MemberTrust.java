@@ -69,7 +69,7 @@ public final class MemberTrust {
     private final Map<MemberId, Newest> newest = new ConcurrentHashMap<>();
 
     private volatile Issuers issuers;
-    private volatile Consumer<MemberId> renewed = member -> {};
+    private volatile Consumer<MemberId> renewed = _ -> {};
     private volatile byte[] report;
     private Optional<Path> file = Optional.empty();
     private TrustFile saved;
@@ -161,7 +161,7 @@ public final class MemberTrust {
                 learnCertificates(stored);
                 report = current().encode();
             }
-        } catch (NoSuchFileException nothingSaved) {
+        } catch (NoSuchFileException _) {
             LOG.debug("{} does not exist yet", path);
         } catch (IOException e) {
             LOG.warn("cannot use {}, so it will be rebuilt from what the members know: {}", path, PlainCause.of(e));
@@ -212,7 +212,7 @@ public final class MemberTrust {
         return replacement(certificate, now)
                 .map(Newest::learned)
                 .or(() -> now.subjectOf(certificate).issuerDropped() ? Optional.of(now.changed()) : Optional.empty())
-                .filter(since -> canReconnect());
+                .filter(_ -> canReconnect());
     }
 
     private Optional<Newest> replacement(X509Certificate certificate, Issuers by) {

@@ -149,7 +149,7 @@ public final class PemFiles {
         for (String algorithm : KEY_ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            } catch (GeneralSecurityException e) {
+            } catch (GeneralSecurityException _) {
                 // The encoding contains its algorithm, and the factories of other algorithms reject it. Try the next
                 // one.
             }

@@ -104,7 +104,7 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
                             .filter(uri -> uri.startsWith(CHAIN))
                             .map(uri -> uri.substring(CHAIN.length()))
                             .toList();
-        } catch (CertificateParsingException unreadable) {
+        } catch (CertificateParsingException _) {
             return List.of();
         }
     }

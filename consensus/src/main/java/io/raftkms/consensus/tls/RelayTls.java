@@ -46,7 +46,7 @@ public final class RelayTls {
     }
 
     private ClusterTrust trusting(Supplier<TlsMaterial> source, BiConsumer<MessageCode, String> refused) {
-        return new ClusterTrust(source, cluster, clock, MemberTls.ofMember(any -> true), trust, refused);
+        return new ClusterTrust(source, cluster, clock, MemberTls.ofMember(_ -> true), trust, refused);
     }
 
     /**
@@ -143,7 +143,7 @@ public final class RelayTls {
             TlsMaterial fewer = now.trusting(now.authorities().stream()
                     .filter(authority -> !ignored.contains(CertificateFacts.of(authority)))
                     .toList());
-            MemberTls.handshake(keys, trusting(() -> fewer, (fault, detail) -> {}), member, limit);
+            MemberTls.handshake(keys, trusting(() -> fewer, (_, _) -> {}), member, limit);
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java runtime cannot use the CA certificates", e);
         }

@@ -164,7 +164,7 @@ record TlsMaterial(
         try {
             certificate.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException another) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -329,7 +329,7 @@ record TlsMaterial(
         private static boolean sameAddress(String one, String other) {
             try {
                 return InetAddress.getByName(one).equals(InetAddress.getByName(other));
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 return false;
             }
         }

@@ -63,7 +63,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
                     .map(X509Certificate.class::cast)
                     .toList();
             return chain.isEmpty() ? Optional.empty() : Optional.of(new UsedCertificate(chain, notice));
-        } catch (GeneralSecurityException | RuntimeException unreadable) {
+        } catch (GeneralSecurityException | RuntimeException _) {
             // The JDK's parser also throws unchecked exceptions for some malformed certificates.
             return Optional.empty();
         }
@@ -105,7 +105,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
             verifying.initVerify(certificate().getPublicKey());
             addStatement(verifying, certificate());
             return verifying.verify(Base64.getDecoder().decode(notice.signature()));
-        } catch (GeneralSecurityException | IllegalArgumentException unproven) {
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
             return false;
         }
     }

@@ -66,7 +66,7 @@ public final class CommandIndex {
         String name = command.getCommandSpec().qualifiedName();
         sections.put(
                 UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
-                help -> (name.equals(PROGRAM) ? render(List.of(common())) : "")
+                _ -> (name.equals(PROGRAM) ? render(List.of(common())) : "")
                         + render(tasks)
                         + String.format("%nRun `%s COMMAND --help` for details about a command.%n", name));
         command.getSubcommands().values().forEach(CommandIndex::addTo);

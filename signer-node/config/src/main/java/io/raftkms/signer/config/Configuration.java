@@ -320,7 +320,7 @@ public record Configuration(
                         .home()
                         .resolve(written.get())
                         .normalize();
-            } catch (InvalidPathException e) {
+            } catch (InvalidPathException _) {
                 return written;
             }
             return Optional.of(keys.stream()

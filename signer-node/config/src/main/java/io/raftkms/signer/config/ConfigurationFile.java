@@ -64,7 +64,7 @@ public final class ConfigurationFile {
                                     MessageCode.CONFIGURATION_MISSING_KEY,
                                     "the file is empty or contains only comments")
                             : tables.apply(toml, reading));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return invalid(MessageCode.CONFIGURATION_MISSING, file + " does not exist");
         } catch (IOException e) {
             return unreadable(file + " cannot be read: " + reason(e));

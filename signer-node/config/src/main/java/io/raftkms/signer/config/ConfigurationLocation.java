@@ -43,7 +43,7 @@ public final class ConfigurationLocation {
     public static List<Path> inHomesOf(Path directory) {
         try (Stream<Path> homes = Files.list(directory)) {
             return homes.flatMap(home -> inHome(home).stream()).sorted().toList();
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return List.of();
         }
     }

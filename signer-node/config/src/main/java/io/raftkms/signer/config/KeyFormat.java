@@ -13,7 +13,7 @@ public sealed interface KeyFormat {
         public String text(ConsensusPublicKey key) {
             try {
                 return PublicKeyText.bech32(key, consensusKeyPrefix);
-            } catch (IllegalArgumentException tooNew) {
+            } catch (IllegalArgumentException _) {
                 return PublicKeyText.hex(key);
             }
         }

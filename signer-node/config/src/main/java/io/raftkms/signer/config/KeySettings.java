@@ -172,7 +172,7 @@ public sealed interface KeySettings {
         private static Optional<ConsensusPublicKey> publicKey(String text, Place place) {
             try {
                 return Optional.of(ConsensusPublicKey.ofHex(text));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return place.refuse(
                         MessageCode.CONFIGURATION_BAD_VALUE,
                         ValueTypes.quoted(ConsensusPublicKey.brief(text)) + " is not " + PUBLIC_KEY_FORM
@@ -497,7 +497,7 @@ public sealed interface KeySettings {
                 ValueTypes.matching("hexadecimal digits", "([0-9A-Fa-f]{2}){1,64}")
                         .then(
                                 "hexadecimal digits",
-                                (text, place) -> Optional.of(
+                                (text, _) -> Optional.of(
                                         ByteString.copyFrom(HexFormat.of().parseHex(text.toLowerCase(Locale.ROOT)))),
                                 id -> HexFormat.of().formatHex(id.toByteArray())),
                 "any",

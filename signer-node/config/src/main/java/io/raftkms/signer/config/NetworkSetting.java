@@ -39,7 +39,7 @@ public final class NetworkSetting {
                     + line(network.get()) + ", because raw_bytes = true means " + line(implied)
                     + "; remove raw_bytes");
         }
-        return network.or(() -> rawBytes.filter(on -> on).map(on -> implied));
+        return network.or(() -> rawBytes.filter(on -> on).map(_ -> implied));
     }
 
     /** The line in a {@code [[chain]]} table. */

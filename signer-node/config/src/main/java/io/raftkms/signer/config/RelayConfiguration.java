@@ -137,7 +137,7 @@ public record RelayConfiguration(
             }
             entry.section().read(ValidatorSettings.CHAIN_ID).ifPresent(broken::add);
         }
-        return own.filter(sound -> usable)
+        return own.filter(_ -> usable)
                 .map(relay -> new RelayConfiguration(
                         file.reading().file(),
                         relay.members(),

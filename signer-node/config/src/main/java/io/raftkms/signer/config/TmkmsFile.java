@@ -76,14 +76,14 @@ public final class TmkmsFile {
                 .forEach(chain -> string(chain.get("id")).forEach(id -> chains.putIfAbsent(id, chain)));
         tables(toml.get("validator")).forEach(node -> {
             if (node.get("chain_id") instanceof String id) {
-                nodesByChain.computeIfAbsent(id, none -> new ArrayList<>()).add(node);
+                nodesByChain.computeIfAbsent(id, _ -> new ArrayList<>()).add(node);
             }
         });
         for (KeyTable key : keys) {
             Stream.concat(string(key.toml().get("chain_id")), strings(key.toml().get("chain_ids")))
                     .distinct()
                     .forEach(id -> keysByChain
-                            .computeIfAbsent(id, none -> new ArrayList<>())
+                            .computeIfAbsent(id, _ -> new ArrayList<>())
                             .add(key));
         }
     }

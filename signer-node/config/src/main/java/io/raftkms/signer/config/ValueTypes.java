@@ -50,7 +50,7 @@ final class ValueTypes {
     }
 
     static ValueType<Object> anything() {
-        return new ValueType<>("not supported", (value, place) -> Optional.of(value), String::valueOf);
+        return new ValueType<>("not supported", (value, _) -> Optional.of(value), String::valueOf);
     }
 
     static ValueType<SocketAddressText> hostAndPort(String description, String example) {
@@ -70,7 +70,7 @@ final class ValueTypes {
                 Boolean.class,
                 "true or false, without quotes",
                 "`true` or `false`",
-                (value, place) -> Optional.of(value),
+                (value, _) -> Optional.of(value),
                 String::valueOf);
     }
 
@@ -129,7 +129,7 @@ final class ValueTypes {
                                 CONFIGURATION_BAD_VALUE,
                                 "is " + text.length() + " characters long; the limit is " + max)
                         : Optional.of(text),
-                text -> "\"...\"");
+                _ -> "\"...\"");
     }
 
     /** Text of a form that the description explains. */
@@ -400,7 +400,7 @@ final class ValueTypes {
         }
 
         private static Optional<URI> parseOfNode(String text, Place place) {
-            return parse(text, place, address -> true);
+            return parse(text, place, _ -> true);
         }
 
         /** The message does not repeat the text, which may contain a password. */
@@ -412,7 +412,7 @@ final class ValueTypes {
                     return Optional.of(reached(address));
                 }
                 hint = HttpHost.hint(address);
-            } catch (URISyntaxException e) {
+            } catch (URISyntaxException _) {
                 // Reported like any other text that is no such address.
             }
             return place.refuse(
@@ -439,7 +439,7 @@ final class ValueTypes {
         static void requireSafe(Section section, Key<URI> key, String otherwise) {
             section.read(key)
                     .filter(server -> !isSafe(server))
-                    .ifPresent(server -> section.problem(key, CONFIGURATION_BAD_VALUE, "needs https: " + otherwise));
+                    .ifPresent(_ -> section.problem(key, CONFIGURATION_BAD_VALUE, "needs https: " + otherwise));
         }
 
         private static boolean isPlain(URI address) {

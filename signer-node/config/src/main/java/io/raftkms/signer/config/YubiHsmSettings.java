@@ -200,7 +200,7 @@ public record YubiHsmSettings(
         String http = text.replaceFirst("^tcp:", "http:");
         try {
             return Optional.of(URI.create(http));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return place.refuse(
                     MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " is not a valid address");
         }

@@ -66,7 +66,7 @@ public final class BoundedCall {
         // On a copy, because a future that has timed out can no longer cancel its call.
         return response.copy()
                 .orTimeout(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS)
-                .whenComplete((answer, failure) -> response.cancel(true));
+                .whenComplete((_, _) -> response.cancel(true));
     }
 
     /**
@@ -85,7 +85,7 @@ public final class BoundedCall {
 
         /** @param limit in bytes; a longer body ends the call with an {@link IOException} */
         static HttpResponse.BodyHandler<byte[]> of(long limit) {
-            return response -> new BoundedBody(limit);
+            return _ -> new BoundedBody(limit);
         }
 
         @Override

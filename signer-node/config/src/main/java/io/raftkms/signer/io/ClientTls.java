@@ -75,7 +75,7 @@ public final class ClientTls {
         private static X509TrustManager read() {
             try {
                 return pkix(null);
-            } catch (GeneralSecurityException damaged) {
+            } catch (GeneralSecurityException _) {
                 return trusting(List.of());
             }
         }

@@ -25,7 +25,7 @@ public record HttpHost(String name, int port) {
         }
         Optional<HttpHost> host = address.getHost() != null
                 ? Optional.of(new HttpHost(address.getHost(), address.getPort()))
-                : underscored(address).filter(found -> plain);
+                : underscored(address).filter(_ -> plain);
         return host.filter(found -> found.port != 0 && found.port <= HIGHEST_PORT);
     }
 

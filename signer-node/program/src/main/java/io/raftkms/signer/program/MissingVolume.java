@@ -85,7 +85,7 @@ final class MissingVolume {
             return entries.allMatch(entry -> entry.endsWith("lost+found")
                     || entry.getFileName().toString().startsWith(".")
                     || (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && hasNoFiles(entry)));
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException _) {
             return false;
         }
     }

@@ -120,7 +120,7 @@ public final class ProcessFailStop implements FailStop {
         }
         try {
             Thread.sleep(LAST_WORDS_MILLIS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             Runtime.getRuntime().halt(exitCode);

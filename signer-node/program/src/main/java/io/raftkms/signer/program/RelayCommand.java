@@ -106,7 +106,7 @@ public final class RelayCommand extends BaseCommand {
         announce(configuration.process());
         // Before the start: a closed terminal must not take the node's signer away.
         AtomicReference<RelayProcess> running = new AtomicReference<>();
-        Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
+        Signal.handle(new Signal("HUP"), _ -> reload(running.get()));
         Optional<List<String>> cluster = clusterOf(configuration.home());
         running.set(successor.isPresent() ? succeed(successor.get(), configuration) : start(configuration));
         DaemonThreads.named("relay-move")
@@ -166,7 +166,7 @@ public final class RelayCommand extends BaseCommand {
                     served = now;
                 }
             }
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (MemberFaultException | KeyFaultException e) {
             throw new IllegalStateException("the relay cannot start in its new cluster: " + e.getMessage(), e);
@@ -189,7 +189,7 @@ public final class RelayCommand extends BaseCommand {
         try {
             return Optional.of(
                     CertificateSubject.of(RelayMove.certificateIn(home)).organizations());
-        } catch (MemberFaultException unreadable) {
+        } catch (MemberFaultException _) {
             return Optional.empty();
         }
     }

@@ -87,7 +87,7 @@ public final class StartCommand extends BaseCommand {
         AtomicReference<RunningMember> running = new AtomicReference<>();
         // Java offers no other way to receive a signal than this class, which every JDK since 9 exports for that
         // purpose.
-        Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
+        Signal.handle(new Signal("HUP"), _ -> reload(running.get()));
         SpaceWait.await(configuration);
         RunningMember node = started(configuration, failStop);
         running.set(node);

@@ -67,7 +67,7 @@ public final class TrainingRun {
 
         NodeSettings node =
                 NodeSettings.defaults("training", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CHAIN);
-        FirstSignature first = new FirstSignature(observation -> {});
+        FirstSignature first = new FirstSignature(_ -> {});
         try (SimulatedValidator validator =
                 new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             InetSocketAddress address = (InetSocketAddress) validator.listen(Duration.ZERO);
@@ -77,7 +77,7 @@ public final class TrainingRun {
                 throw new IOException("the relay did not answer the node: " + relaySaid);
             }
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
-                    .run(height -> {});
+                    .run(_ -> {});
             // Otherwise a new leader would load these classes from the jars while votes wait.
             // On a slow disk no member may take over, and the archive is still useful.
             Poller.SYSTEM.start(TRANSFER, RETRY).until(() -> execute("cluster", "transfer", "-c", member) == 0);

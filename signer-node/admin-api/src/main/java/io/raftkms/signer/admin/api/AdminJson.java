@@ -85,7 +85,7 @@ public final class AdminJson {
     private static <T> T read(ObjectReader reader, byte[] bytes, Class<T> type) {
         try {
             return reader.forType(type).readValue(bytes);
-        } catch (IOException mayQuoteTheInput) {
+        } catch (IOException _) {
             // The input may be a key file that was given by mistake, and --verbose prints every cause.
             throw new IllegalArgumentException("it is not the expected JSON");
         }

@@ -295,7 +295,7 @@ public record ChainDefinition(
         try {
             URI address = new URI(plain);
             require(HttpHost.of(address).isPresent(), form + HttpHost.hint(address));
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw new IllegalArgumentException(form);
         }
         return plain;

@@ -114,7 +114,7 @@ public record HorcruxHistory(List<Entry<Import>> imports, List<Entry<Check>> che
     /** A shard that comes without its home does not erase the home that the member knows. */
     public HorcruxHistory with(String member, Import seen, Optional<KeyState> key, Instant now) {
         Import kept = importOf(member)
-                .filter(earlier -> seen.keyFile() == null)
+                .filter(_ -> seen.keyFile() == null)
                 .map(earlier -> new Import(earlier.keyFile(), earlier.home(), seen.threshold(), seen.configuration()))
                 .orElse(seen);
         return and(new HorcruxHistory(List.of(next(member, kept, key, now)), List.of()));

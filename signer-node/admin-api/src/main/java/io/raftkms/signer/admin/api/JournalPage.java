@@ -48,7 +48,7 @@ public record JournalPage(
         boolean fits = requests.values().stream().mapToLong(List::size).sum() + delays.size() <= MOST_ENTRIES;
         Map<String, List<Asked>> own = new HashMap<>(fits ? requests : Map.of());
         own.keySet().retainAll(chains);
-        own.replaceAll((chain, asked) -> asked.stream()
+        own.replaceAll((_, asked) -> asked.stream()
                 .filter(one -> one != null && by.equals(one.by()) && link.equals(one.link()))
                 .filter(one -> one.node() != null && NODE.matcher(one.node()).matches())
                 .filter(one -> one.code() == null

@@ -83,7 +83,7 @@ public record ShownPosition(LedgerReport.Mark mark, String path) {
             StateFile state = StateFile.parse(file.content());
             boolean foreign = ImportedState.of(state, key.chainId(), key.publicKey()) instanceof ImportedState.Foreign;
             return foreign ? Optional.empty() : Optional.of(of(state.at(), file.path()));
-        } catch (FileFormatException damaged) {
+        } catch (FileFormatException _) {
             return Optional.empty();
         }
     }

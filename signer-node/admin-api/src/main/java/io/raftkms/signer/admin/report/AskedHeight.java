@@ -21,7 +21,7 @@ public record AskedHeight(String place, long height) {
 
     static Stream<AskedHeight> of(HeldLink link) {
         String place = link.relayed() ? "behind relay " + link.holder().name() : "on " + link.nodeHost();
-        return link.askedHeight().filter(any -> link.askedOnThisConnection()).stream()
+        return link.askedHeight().filter(_ -> link.askedOnThisConnection()).stream()
                 .map(height -> new AskedHeight(place, height));
     }
 }

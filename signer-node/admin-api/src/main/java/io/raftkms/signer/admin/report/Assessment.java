@@ -270,7 +270,7 @@ public final class Assessment {
     /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
     public Optional<Problem> lostVotes() {
         return judges().stream()
-                .flatMap(judge -> judge.lostVotes().filter(why -> isDue(judge.evidence())))
+                .flatMap(judge -> judge.lostVotes().filter(_ -> isDue(judge.evidence())))
                 .findFirst()
                 .map(report::complete);
     }

@@ -63,7 +63,7 @@ record ChainEvidence(
         Map<String, Map<String, ChainFacts.Traits>> traits = new HashMap<>();
         for (ClusterReport.Member member : report.answering()) {
             for (ChainFacts.Traits one : member.facts().chains().traits()) {
-                traits.computeIfAbsent(one.chainId(), id -> new HashMap<>())
+                traits.computeIfAbsent(one.chainId(), _ -> new HashMap<>())
                         .putIfAbsent(member.nonce() + member.name(), one);
             }
         }
@@ -141,7 +141,7 @@ record ChainEvidence(
         return texts.flatMap(text -> {
                     try {
                         return Stream.of(ConsensusPublicKey.ofHex(text));
-                    } catch (IllegalArgumentException unknownType) {
+                    } catch (IllegalArgumentException _) {
                         return Stream.empty();
                     }
                 })
@@ -248,7 +248,7 @@ record ChainEvidence(
     /** What the commits show about the keys in use; nothing while RPC fails, because the counts are old then. */
     List<KeyObservation> observedKeys() {
         return inUse().stream()
-                .filter(key -> rpcTrouble().isEmpty())
+                .filter(_ -> rpcTrouble().isEmpty())
                 .flatMap(key -> observed.flatMap(chain -> chain.key(key.address())).stream())
                 .toList();
     }
@@ -295,7 +295,7 @@ record ChainEvidence(
     /** The upgrade at whose height the nodes have asked for their last vote. */
     Optional<ChainUpgrade> stoppedAtUpgrade() {
         return observed.map(ChainObservation::upgrade)
-                .filter(upgrade -> !keepsPace() || !nodeAsks() || haltedAt().isPresent())
+                .filter(_ -> !keepsPace() || !nodeAsks() || haltedAt().isPresent())
                 .filter(upgrade ->
                         inUse().stream().anyMatch(key -> Math.abs(key.mark().height() - upgrade.height()) <= 1));
     }

@@ -107,7 +107,7 @@ final class ChainJudge {
                         .toList()
                 + misses.measured()
                         .map(miss -> miss.cause() + " " + miss.explanation())
-                        .filter(any -> status().missesBlocks());
+                        .filter(_ -> status().missesBlocks());
     }
 
     /** Whether the chain's line already says which part of the signer costs blocks. */
@@ -179,7 +179,7 @@ final class ChainJudge {
                 networks.configured().orElse(null),
                 addresses(),
                 chain.rpcTrouble()
-                        .filter(any -> why.map(Problem::code)
+                        .filter(_ -> why.map(Problem::code)
                                 .filter(WITHOUT_BLOCKS::contains)
                                 .isEmpty())
                         .orElse(null),
@@ -364,7 +364,7 @@ final class ChainJudge {
     /** A mistyped height shows only when RPC answers. Nothing that is done at the node helps then. */
     private Optional<ChainTrouble> markAboveChain(Optional<ChainTrouble> request) {
         return chain.inUse().stream()
-                .filter(key -> !chain.signs()
+                .filter(_ -> !chain.signs()
                         && request.flatMap(ChainTrouble::reason)
                                 .filter(code -> code != ReasonCode.HEIGHT_REGRESSION && code != ReasonCode.UNCONFIRMED)
                                 .isEmpty())
@@ -390,7 +390,7 @@ final class ChainJudge {
     /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
     private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
         Optional<ChainTrouble> first =
-                request.or(nodes::absent).or(nodes::behind).or(() -> halted().filter(stuck -> !chain.isHaltProven()));
+                request.or(nodes::absent).or(nodes::behind).or(() -> halted().filter(_ -> !chain.isHaltProven()));
         return chain.observedKeys().stream()
                 .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
                 .findFirst()
@@ -439,9 +439,9 @@ final class ChainJudge {
     private Optional<ChainTrouble> notCounted() {
         String headline = "votes of " + chain.id() + " are signed, but the chain does not count them";
         return chain.haltedAt()
-                .filter(height -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
+                .filter(_ -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
                 // The node that RPC shows may be the one that was refused.
-                .filter(height -> vote.filter(HeldVote::contested).isEmpty())
+                .filter(_ -> vote.filter(HeldVote::contested).isEmpty())
                 .map(height -> ChainTrouble.uncounted(ChainState.MISSING_FROM_COMMITS.because(
                         headline,
                         headline
@@ -474,7 +474,7 @@ final class ChainJudge {
                 return ChainTrouble.outside(ChainState.HALTED, withDeliveredVote(headline));
             }
             String unsigned = chain.lastUnsigned()
-                            .filter(link -> !chain.signs()
+                            .filter(_ -> !chain.signs()
                                     && vote.filter(HeldVote::contested).isEmpty())
                             .map(link -> ", and " + nodes.notRepeated(link).cause())
                             .orElse("")

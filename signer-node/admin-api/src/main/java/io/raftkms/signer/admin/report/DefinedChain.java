@@ -66,7 +66,7 @@ public record DefinedChain(
             ChainFacts said =
                     member.facts() == null ? ChainFacts.NONE : member.facts().chains();
             for (DefinedChain one : said.defined()) {
-                defined.computeIfAbsent(one.chainId(), id -> new TreeMap<>()).put(member.name(), one);
+                defined.computeIfAbsent(one.chainId(), _ -> new TreeMap<>()).put(member.name(), one);
             }
         }
         return defined;

@@ -55,7 +55,7 @@ public final class ExpiredCertificates {
     private static boolean isPast(String time, Instant now) {
         try {
             return time != null && Instant.parse(time).isBefore(now);
-        } catch (DateTimeParseException unknown) {
+        } catch (DateTimeParseException _) {
             return false;
         }
     }

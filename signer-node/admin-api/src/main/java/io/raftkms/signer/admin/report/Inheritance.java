@@ -57,7 +57,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** The same advice, after the way out for a chain that will never return. */
     Advice orGiveUp(Advice advice) {
         Optional<InheritedKey> oneOfSeveral =
-                recovering().filter(key -> !chain.keys().isEmpty());
+                recovering().filter(_ -> !chain.keys().isEmpty());
         return Advice.of(
                 "if no signer will use the key on this chain again, run ",
                 Remedy.run("chain remove")
@@ -82,7 +82,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** A chain in raftkms.toml has its own advice, and ends when it is deleted there. */
     private Optional<InheritedKey> growing() {
         return awaited(report.procedures().flatMap(facts -> facts.growing().stream()))
-                .filter(key -> chain.isDefined());
+                .filter(_ -> chain.isDefined());
     }
 
     /** Another member's ledger may be older than that of the asked member. */
@@ -100,9 +100,9 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     static Optional<Problem> growthWithoutImport(ClusterReport report, List<ChainStatus> chains) {
         return report.procedures()
                 .flatMap(facts -> facts.growing().stream())
-                .filter(key -> chains.isEmpty() && !report.hasDefinedChains())
+                .filter(_ -> chains.isEmpty() && !report.hasDefinedChains())
                 .findFirst()
-                .map(key -> ChainState.NOT_ENROLLED.seen(
+                .map(_ -> ChainState.NOT_ENROLLED.seen(
                         "the growth is unfinished: no chain has been imported", NextStep.finishGrowth()));
     }
 }

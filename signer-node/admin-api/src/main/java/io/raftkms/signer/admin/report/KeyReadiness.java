@@ -100,7 +100,7 @@ public final class KeyReadiness {
     /** While a member has no share yet, that is the more likely cause. */
     private Optional<Failure> unverifiedThreshold() {
         return keys.doubt(publicKey)
-                .filter(why ->
+                .filter(_ ->
                         lacking().isEmpty() || members.stream().allMatch(one -> keys.hasShare(one.name(), publicKey)))
                 .flatMap(why -> refusal(
                         "the threshold of " + id + " is not verified: " + why,

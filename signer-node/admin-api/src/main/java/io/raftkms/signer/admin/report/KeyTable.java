@@ -55,18 +55,18 @@ public final class KeyTable {
         Map<List<String>, Map<String, Boolean>> tested = new LinkedHashMap<>();
         for (ClusterReport.Member member : members) {
             for (MemberFacts.Key key : member.facts().keys()) {
-                tested.computeIfAbsent(List.of(key.chainId(), key.publicKey()), any -> new LinkedHashMap<>())
+                tested.computeIfAbsent(List.of(key.chainId(), key.publicKey()), _ -> new LinkedHashMap<>())
                         .put(member.name(), key.usable());
             }
             for (ShareFacts share : member.facts().shares()) {
-                shares.computeIfAbsent(share.publicKey(), any -> new TreeMap<>())
+                shares.computeIfAbsent(share.publicKey(), _ -> new TreeMap<>())
                         .put(member.name(), share);
             }
         }
         tested.forEach((key, passed) -> {
             List<String> holders = List.copyOf(passed.keySet());
             Row row = new Row(key.get(0), key.get(1), holders, where(passed, works -> works));
-            rows.computeIfAbsent(row.chainId(), any -> new ArrayList<>()).add(row);
+            rows.computeIfAbsent(row.chainId(), _ -> new ArrayList<>()).add(row);
         });
         shares.keySet().forEach(key -> fitting.put(key, fit(current(key).orElseThrow())));
     }

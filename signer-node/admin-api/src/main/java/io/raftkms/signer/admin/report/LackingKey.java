@@ -30,7 +30,7 @@ public final class LackingKey {
      * @param own keys of the member, one for each chain that they sign on
      */
     public static Optional<Failure> first(LedgerState ledger, Collection<KeyId> own) {
-        return all(ledger, own, key -> true).findFirst();
+        return all(ledger, own, _ -> true).findFirst();
     }
 
     /** Likewise, without keys that are paused or have not signed yet: their chain is still being prepared. */
@@ -40,7 +40,7 @@ public final class LackingKey {
 
     /** Likewise, but only if another key of the member lies in the place of the enrolled one. */
     public static Optional<Failure> firstReplaced(LedgerState ledger, Collection<KeyId> own) {
-        return all(ledger, own, key -> true)
+        return all(ledger, own, _ -> true)
                 .filter(failure -> failure.code() == MessageCode.KEY_NOT_ENROLLED)
                 .findFirst();
     }

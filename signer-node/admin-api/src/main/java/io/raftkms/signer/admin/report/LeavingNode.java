@@ -36,7 +36,7 @@ public record LeavingNode(String chainId, Set<String> names, long height, boolea
                     .toList();
             boolean idle = links.stream().allMatch(link -> link.quietMs() >= HeldLink.QUIET_MS);
             links.stream()
-                    .filter(link -> chain.inUse().size() == 1)
+                    .filter(_ -> chain.inUse().size() == 1)
                     .flatMap(link -> link.askedHeight().stream())
                     .max(Comparator.naturalOrder())
                     .ifPresent(height -> found.add(new LeavingNode(chain.id(), names, height, idle)));

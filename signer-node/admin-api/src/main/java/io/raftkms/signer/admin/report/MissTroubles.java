@@ -35,8 +35,8 @@ record MissTroubles(ClusterReport report, ChainEvidence chain) {
     Optional<ChainTrouble> ofSigner() {
         return within(key -> Math.min(key.faultsInARow(), TELLING_BLOCKS))
                 .filter(miss -> blamesSigner() && reason(miss) != MissReason.CATCHING_UP)
-                .filter(miss -> chain.isAnswered() && chain.nodes().syncingAt() == null)
-                .flatMap(miss -> trouble());
+                .filter(_ -> chain.isAnswered() && chain.nodes().syncingAt() == null)
+                .flatMap(_ -> trouble());
     }
 
     boolean blamesSigner() {

@@ -71,7 +71,7 @@ final class NetworkTroubles {
     Optional<ChainTrouble> find() {
         return mismatch.filter(Mismatch::acute).map(acute -> {
             Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
-                    .filter(code -> chain.lastUnsigned()
+                    .filter(_ -> chain.lastUnsigned()
                             .filter(NetworkTroubles::isRefused)
                             .isPresent());
             boolean canSign = chain.signs() || (refusal.isEmpty() && ofKey().isEmpty());
@@ -115,7 +115,7 @@ final class NetworkTroubles {
                         .filter(age -> age < link.unsignedMs().orElseThrow())
                         .isPresent();
         return Optional.ofNullable(link.link().reasons().network())
-                .filter(name -> link.current() && !outdated)
+                .filter(_ -> link.current() && !outdated)
                 .flatMap(Network::named);
     }
 
@@ -136,7 +136,7 @@ final class NetworkTroubles {
 
     private Optional<Need> ofChainId() {
         return Network.ofChainId(chain.id())
-                .filter(network ->
+                .filter(_ ->
                         members.stream().allMatch(member -> setting(member).isEmpty()))
                 .map(network -> new Need(network, "its chain id belongs to " + network.title(), true));
     }

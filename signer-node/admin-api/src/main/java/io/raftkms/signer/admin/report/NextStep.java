@@ -197,7 +197,7 @@ public record NextStep(
             // The last heights below the mark still have their reservations, so a new block conflicts with them.
             case CONFLICT, ROUND_REGRESSION, STEP_REGRESSION ->
                 aboveChain()
-                        .filter(any -> asksForClosedHeight())
+                        .filter(_ -> asksForClosedHeight())
                         .or(this::stuckAtPrevote)
                         .orElseGet(() -> naming(reason.advice(situation)));
             default -> naming(reason.advice(situation));
@@ -223,7 +223,7 @@ public record NextStep(
                         + "/4 with more than two thirds of the prevotes, it has received them too early to count them."
                         + " Then start it once without its WAL and peers: see"
                         + " docs/troubleshoot.md#if-the-node-stays-at-the-prevote-step"))
-                .filter(any -> stuck);
+                .filter(_ -> stuck);
     }
 
     private boolean asksForClosedHeight() {
@@ -369,7 +369,7 @@ public record NextStep(
      * back. Waiting is right in both cases, so it comes first, and only the operator can choose the lowering.
      */
     private Optional<Advice> aboveChain() {
-        return newest.or(() -> asked().filter(any -> isHalted() || isFarAbove()).map(height -> height - 1))
+        return newest.or(() -> asked().filter(_ -> isHalted() || isFarAbove()).map(height -> height - 1))
                 .filter(height -> height + 1 < firstOpenHeight())
                 .map(height -> naming(Advice.of(
                         waiting(height),

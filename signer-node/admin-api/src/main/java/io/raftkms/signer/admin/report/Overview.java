@@ -97,7 +97,7 @@ public record Overview(
                             .count();
                     return count == 0 ? Stream.empty() : Stream.of(count + " " + state.label());
                 });
-        String counts = Stream.concat(Stream.of(unwatched + " not watched").filter(any -> unwatched > 0), leftOut)
+        String counts = Stream.concat(Stream.of(unwatched + " not watched").filter(_ -> unwatched > 0), leftOut)
                 .collect(Collectors.joining(", "));
         return counts.isEmpty() ? "" : " (" + counts + ")";
     }

@@ -39,7 +39,7 @@ public record RelayKey(
                 ? Optional.of(ReasonCode.SEALED)
                 : key.pause()
                         .filter(pause -> pause.covers(key.mark().height() + 1))
-                        .map(pause -> ReasonCode.PAUSED);
+                        .map(_ -> ReasonCode.PAUSED);
     }
 
     /** Why it signs nothing now; empty if it signs. */

@@ -57,7 +57,7 @@ final class RelayWarnings {
                 .map(ClusterReport.Member::name)
                 .toList();
         Connections connections = report.assessment().connections();
-        MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
+        MemberPort to = new MemberPort(there.stream().findFirst().filter(_ -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
         // A new member refuses every admitted relay until it has the log.
         Optional<String> starting = there.stream()

@@ -240,7 +240,7 @@ record RequestTroubles(ClusterReport report, ChainEvidence chain) {
             // A node that is behind, or on a fork, does not ask for the height at which the chain waits.
             halted = chain.haltedAt().filter(height -> asked.equals(Optional.of(height)));
         } else {
-            halted = asked.filter(height -> chain.nodeAsks() && agoMs >= HALTED_MS);
+            halted = asked.filter(_ -> chain.nodeAsks() && agoMs >= HALTED_MS);
         }
         return halted.map(OptionalLong::of).orElseGet(OptionalLong::empty);
     }

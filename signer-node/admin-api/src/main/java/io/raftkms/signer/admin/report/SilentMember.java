@@ -24,7 +24,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
         Advice start = seen.isEmpty() ? connections.loadFirst(cure(seen)) : cure(seen);
         Optional<ClusterReport.Member> added = report.answering().stream()
                 .filter(one -> one.facts().arrival() != null)
-                .filter(one -> !member.listener() && report.voters().size() % 2 == 0)
+                .filter(_ -> !member.listener() && report.voters().size() % 2 == 0)
                 .findFirst();
         if (added.isEmpty()) {
             return ProblemKind.MEMBER_SILENT.seen(silence, start);

@@ -75,7 +75,7 @@ final class StandbyNodes {
             chain.unfitStandbys().stream()
                     .distinct()
                     .filter(node -> node.fault() != Fault.RELAY_DOWN || !isHeardOf(report, node.relay()))
-                    .forEach(node -> found.computeIfAbsent(node, first -> new ArrayList<>())
+                    .forEach(node -> found.computeIfAbsent(node, _ -> new ArrayList<>())
                             .add(chain.evidence().id()));
         }
         return found.entrySet().stream()
@@ -123,7 +123,7 @@ final class StandbyNodes {
                 .flatMap(AskedHeight::of)
                 .anyMatch(asked -> asked.height() < oldMark - LAG);
         return chain.withRefusals().stream()
-                .filter(link -> lowerChain)
+                .filter(_ -> lowerChain)
                 // A forgotten node may have fallen behind before the reset.
                 .filter(link -> AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldMark)
                         || link.unsigned()
@@ -142,7 +142,7 @@ final class StandbyNodes {
         }
         Optional<HeldLink> used = links.stream().filter(HeldLink::admitted).findFirst();
         if (used.isPresent()) {
-            return used.filter(this::hadTime).map(link -> Fault.BEHIND);
+            return used.filter(this::hadTime).map(_ -> Fault.BEHIND);
         }
         if (links.stream().anyMatch(HeldLink::parked) && mayBeReachedTwice()) {
             return Optional.empty();
@@ -150,7 +150,7 @@ final class StandbyNodes {
         return links.stream()
                 .filter(link -> hadTime(link) || link.link().lastError() != null)
                 .findFirst()
-                .map(link -> Fault.DOWN);
+                .map(_ -> Fault.DOWN);
     }
 
     private boolean keepsUp(HeldLink link) {

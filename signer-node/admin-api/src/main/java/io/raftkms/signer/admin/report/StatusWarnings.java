@@ -173,7 +173,7 @@ final class StatusWarnings {
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
         return chain.unsealed().stream()
-                .filter(key -> !chain.isRemoved())
+                .filter(_ -> !chain.isRemoved())
                 .filter(key -> report.unusedKeys().stream()
                         .noneMatch(unused -> unused.chainId().equals(chain.id())
                                 && unused.publicKey().equals(key.publicKey())));
@@ -211,7 +211,7 @@ final class StatusWarnings {
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
-                    .filter(last -> link.admitted() && chain.signs())
+                    .filter(_ -> link.admitted() && chain.signs())
                     .ifPresent(last -> warn.accept(ProblemKind.STANDBY_UNFIT.seen(
                             link.holder() + " refuses the votes of " + node
                                     + ", while another node's votes are signed: " + last.sentence(),

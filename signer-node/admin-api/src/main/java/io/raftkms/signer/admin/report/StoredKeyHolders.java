@@ -30,7 +30,7 @@ public record StoredKeyHolders(
                 member.facts()
                         .stored()
                         .forEach(key -> byAddress
-                                .computeIfAbsent(key.address(), any -> new TreeMap<>())
+                                .computeIfAbsent(key.address(), _ -> new TreeMap<>())
                                 .put(member.name(), key));
             }
         }

@@ -86,7 +86,7 @@ public final class Tolerance {
         int required = voters.size() / 2 + 1;
         majority = new Need(
                 required,
-                liveNames(one -> true),
+                liveNames(_ -> true),
                 voters.size(),
                 "a majority is " + required + " of " + voters.size() + " voters");
         int possible = (int) voters.stream().filter(one -> !one.witness()).count();

@@ -129,7 +129,7 @@ public final class AuditCommand extends CommandGroup {
             if (!result.asJson()) {
                 throw new CommandException(failures);
             }
-            result.print(verdict, out -> {});
+            result.print(verdict, _ -> {});
             return failures.get(0).code().exitCode().code();
         }
 
@@ -210,7 +210,7 @@ public final class AuditCommand extends CommandGroup {
                 return text.contains("T")
                         ? Instant.parse(text)
                         : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 throw usage(text + " is not a valid time; use the format 2026-11-22 or 2026-11-22T12:00:00Z");
             }
         }

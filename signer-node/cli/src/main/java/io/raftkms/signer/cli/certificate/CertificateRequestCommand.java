@@ -74,7 +74,7 @@ final class CertificateRequestCommand extends BaseCommand {
                 return printed(renewal.requestAgain(environment.random()));
             }
             renewal.request(environment.random());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
                     renewal.pendingKey() + " exists: the request " + renewal.requestFile() + " is pending",

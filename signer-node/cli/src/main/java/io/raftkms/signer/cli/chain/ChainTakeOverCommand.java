@@ -151,7 +151,7 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
         return new TakeOverOptions(
                 PublicKeyArgument.toChoose(command, publicKey),
                 stateFiles.stream().map(environment::path).toList(),
-                Optional.of(newChain.first()).filter(first -> newChain.given()),
+                Optional.of(newChain.first()).filter(_ -> newChain.given()),
                 Optional.ofNullable(height),
                 stated,
                 watch.addresses(),

@@ -146,7 +146,7 @@ final class ChainArgument implements IParameterPreprocessor {
                     || (takesFiles
                             ? Files.exists(path)
                             : ConfigurationLocation.inHome(path).isPresent());
-        } catch (InvalidPathException noFile) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

@@ -45,7 +45,7 @@ public final class CommandTree {
             int exitCode = run(parsed, environment);
             return isCut(commandLine.getOut()) ? notWritten(commandLine) : exitCode;
         });
-        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> new FailedCommand(command, environment)
+        commandLine.setExecutionExceptionHandler((failure, command, _) -> new FailedCommand(command, environment)
                 .report(failure, root.verbose())
                 .code());
         commandLine.setParameterExceptionHandler((failure, arguments) -> {

@@ -37,7 +37,7 @@ final class DefaultConfiguration {
                     && ConfigurationLocation.find(environment.variables(), environment.directory())
                             .orElse(file)
                             .equals(file);
-        } catch (InvalidPathException reportedByTheCommand) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

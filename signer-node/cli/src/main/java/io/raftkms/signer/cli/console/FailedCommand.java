@@ -28,7 +28,7 @@ record FailedCommand(CommandLine command, Environment environment) {
 
     private Failure completed(Failure failure) {
         Advice advice = chainId()
-                .filter(id -> failure.toDo().isEmpty())
+                .filter(_ -> failure.toDo().isEmpty())
                 .map(id -> Advice.of(failure.code().toDo(id), failure.advice()))
                 .orElseGet(failure::adviceOrGeneral);
         return Failure.of(
@@ -52,14 +52,14 @@ record FailedCommand(CommandLine command, Environment environment) {
     private Optional<Path> configuration() {
         try {
             return option("-c")
-                    .filter(option -> !List.of("relay", "check").contains(command.getCommandName()))
+                    .filter(_ -> !List.of("relay", "check").contains(command.getCommandName()))
                     .flatMap(option -> option.stringValues().stream()
                             .findFirst()
                             .map(Path::of)
                             .or(() -> ConfigurationLocation.find(environment.variables(), environment.directory()))
                             .or(() -> environment.packagedHome().flatMap(ConfigurationLocation::inHome)))
                     .map(environment::path);
-        } catch (InvalidPathException reportedByTheCommand) {
+        } catch (InvalidPathException _) {
             return Optional.empty();
         }
     }

@@ -41,7 +41,7 @@ public final class ResultOption {
     /** A script expects one document, so a failure that follows a result is only on standard error. */
     void printFailure(FailureReport failure) {
         if (asJson && !printed) {
-            print(failure, out -> {});
+            print(failure, _ -> {});
         }
     }
 

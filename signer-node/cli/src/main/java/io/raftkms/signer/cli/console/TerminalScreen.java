@@ -49,7 +49,7 @@ public final class TerminalScreen implements AutoCloseable {
         try {
             String output = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
             return output.matches("/dev/(pts/[0-9]+|tty.*|console)");
-        } catch (IOException notLinux) {
+        } catch (IOException _) {
             return Terminal.isPresent();
         }
     }
@@ -88,7 +88,7 @@ public final class TerminalScreen implements AutoCloseable {
         restore();
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException signalled) {
+        } catch (IllegalStateException _) {
             // The process is ending already; its hook finds that the terminal was restored.
         }
     }

@@ -121,7 +121,7 @@ public final class JoinCommand extends BaseCommand {
                                     (report, self) -> result.print(report, out -> report.print(out, self)));
                 }
             }
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw HostJoin.occupied(home);
         } catch (AccessDeniedException e) {
             throw new CommandException(

@@ -164,7 +164,7 @@ public final class YubiHsmCommand extends CommandGroup {
                 if (id >= 1 && id <= HIGHEST) {
                     return id;
                 }
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 // Said below.
             }
             throw new TypeConversionException("an id must be from 1 to " + HIGHEST + " (0x0001 to 0xffff)");

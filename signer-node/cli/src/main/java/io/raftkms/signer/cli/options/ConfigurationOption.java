@@ -60,7 +60,7 @@ public final class ConfigurationOption {
                         || !Files.isSameFile(environment.path(earlier), environment.path(Path.of(arguments.peek())))) {
                     return false;
                 }
-            } catch (IOException | InvalidPathException another) {
+            } catch (IOException | InvalidPathException _) {
                 return false;
             }
             arguments.pop();

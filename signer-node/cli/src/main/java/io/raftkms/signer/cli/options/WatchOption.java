@@ -106,7 +106,7 @@ public final class WatchOption {
                 newest = OptionalLong.of(Math.max(newest.orElse(0), node.newest(chainId)));
             } catch (IOException e) {
                 failed.add(node + ": " + e.getMessage());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 failed.add(node + ": interrupted");
             }

@@ -139,7 +139,7 @@ final class StateExportCommand extends BaseCommand {
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             return connection.ledger().keys().stream()
                     .anyMatch(one -> one.chainId().equals(key.chainId()));
-        } catch (CommandException noAnswer) {
+        } catch (CommandException _) {
             return false;
         }
     }

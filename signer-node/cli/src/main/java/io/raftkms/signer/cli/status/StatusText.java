@@ -62,7 +62,7 @@ final class StatusText {
     /** The status of one chain, with its links and keys. */
     static List<String> of(ClusterReport report, ChainStatus chain) {
         List<String> lines = new ArrayList<>(List.of(chain.sentence(), ""));
-        lines.addAll(ChainTable.lines(List.of(chain), same -> List.of()));
+        lines.addAll(ChainTable.lines(List.of(chain), _ -> List.of()));
         lines.add("");
         lines.addAll(links(List.of(chain)));
         lines.add("");
@@ -258,7 +258,7 @@ final class StatusText {
         Map<String, List<String>> sites = new TreeMap<>();
         places.forEach((name, place) -> {
             if (place.site() != null) {
-                sites.computeIfAbsent(place.site(), site -> new ArrayList<>()).add(name);
+                sites.computeIfAbsent(place.site(), _ -> new ArrayList<>()).add(name);
             }
         });
         sites.forEach((site, names) -> lines.add("site " + site + ": " + String.join(", ", names)));

@@ -32,7 +32,7 @@ final class TopPage {
         List<ChainStatus> chains = report.chains();
         List<ChainStatus> shown = chains.stream().limit(MOST_CHAINS).toList();
         page.add("");
-        page.addAll(ChainTable.lines(shown, chain -> List.of()));
+        page.addAll(ChainTable.lines(shown, _ -> List.of()));
         if (chains.size() > shown.size()) {
             page.add(rest(chains.subList(shown.size(), chains.size())));
         }

@@ -9,7 +9,7 @@ record Caller(int uid, int gid) {
             return new Caller(
                     Integer.parseUnsignedInt(variables.getOrDefault("SUDO_UID", "0")),
                     Integer.parseUnsignedInt(variables.getOrDefault("SUDO_GID", "0")));
-        } catch (NumberFormatException notFromSudo) {
+        } catch (NumberFormatException _) {
             return new Caller(Account.ROOT, Account.ROOT);
         }
     }

@@ -123,7 +123,7 @@ final class CallerChannel extends FileChannel {
         while (lock == null) {
             try {
                 Thread.sleep(LOCK_RETRY_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new FileLockInterruptionException();
             }

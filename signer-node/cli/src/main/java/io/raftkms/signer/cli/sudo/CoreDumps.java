@@ -39,7 +39,7 @@ public final class CoreDumps {
     private static boolean forbidDumps() {
         try {
             return Account.libc().getFunction("prctl").invokeInt(new Object[] {PR_SET_DUMPABLE, 0L, 0L, 0L, 0L}) == 0;
-        } catch (LinkageError noLibrary) {
+        } catch (LinkageError _) {
             return false;
         }
     }

@@ -60,7 +60,7 @@ public final class Descriptors {
                     ? Optional.of(Files.readSymbolicLink(isStandardInput(path) ? Path.of("/dev/fd/0") : path)
                             .toString())
                     : Optional.empty();
-        } catch (IOException closed) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

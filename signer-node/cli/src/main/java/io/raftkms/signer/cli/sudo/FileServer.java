@@ -129,7 +129,7 @@ public final class FileServer {
             FileMessage request;
             try {
                 request = FileMessage.receive(in);
-            } catch (EOFException commandEnded) {
+            } catch (EOFException _) {
                 return;
             }
             FileMessage answer = answer(request);
@@ -142,17 +142,17 @@ public final class FileServer {
     private FileMessage answer(FileMessage request) {
         try {
             return request.handle() == 0 ? onPath(request) : onOpenFile(request);
-        } catch (Declined e) {
+        } catch (Declined _) {
             return FileMessage.of(Verb.DECLINED, "", 0);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return FileMessage.of(Verb.MISSING, "", 0);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             return FileMessage.of(Verb.EXISTS, "", 0);
-        } catch (DirectoryNotEmptyException e) {
+        } catch (DirectoryNotEmptyException _) {
             return FileMessage.of(Verb.NOT_EMPTY, "", 0);
-        } catch (NotDirectoryException e) {
+        } catch (NotDirectoryException _) {
             return FileMessage.of(Verb.NOT_A_DIRECTORY, "", 0);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return FileMessage.of(Verb.FAILED, "Permission denied", 0);
         } catch (FileSystemException e) {
             return FileMessage.of(Verb.FAILED, String.valueOf(e.getReason()), 0);
@@ -239,7 +239,7 @@ public final class FileServer {
             case TRY_LOCK -> {
                 try {
                     return done(file.tryLock() == null ? 0 : 1);
-                } catch (OverlappingFileLockException held) {
+                } catch (OverlappingFileLockException _) {
                     return done(0);
                 }
             }
@@ -302,7 +302,7 @@ public final class FileServer {
         try {
             Files.setAttribute(created, "unix:gid", receiver.gid(), NOFOLLOW_LINKS);
             Files.setAttribute(created, "unix:uid", receiver.uid(), NOFOLLOW_LINKS);
-        } catch (FileSystemException noOwners) {
+        } catch (FileSystemException _) {
             // A file system without owners, such as FAT on a backup stick, still keeps the file.
         }
     }
@@ -311,7 +311,7 @@ public final class FileServer {
         if (!granted) {
             throw new Declined();
         }
-        PathWalk walk = PathWalk.of(path, followLast, (file, inode) -> isControlled(inode, owner, ownerGroups));
+        PathWalk walk = PathWalk.of(path, followLast, (_, inode) -> isControlled(inode, owner, ownerGroups));
         if (walk.stopped()) {
             throw new Declined();
         }

@@ -27,7 +27,7 @@ record Homes(Caller caller, Optional<Path> packaged) {
             if (walk.stopped()) {
                 return notRoot(decisive).or(() -> notRoot(walk.path().getParent()));
             }
-        } catch (IOException missing) {
+        } catch (IOException _) {
             // The owner could create the missing directories before the command looks for them.
             return Optional.ofNullable(path.getParent()).flatMap(this::ownerOf);
         }
@@ -40,7 +40,7 @@ record Homes(Caller caller, Optional<Path> packaged) {
         return upwards(path)
                 .filter(directory -> isPackaged(directory) || hasConfiguration(directory))
                 .flatMap(home -> ownerOf(home).stream())
-                .reduce((inner, outer) -> outer);
+                .reduce((_, outer) -> outer);
     }
 
     /** The user who owns all of these directories and can reach them. */

@@ -33,7 +33,7 @@ record Inode(int mode, int uid, int gid, long size, long modifiedNanos, long dev
     static Optional<Inode> find(Path path) {
         try {
             return Optional.of(of(path));
-        } catch (IOException missing) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -13,7 +13,7 @@ record KeyWarnings(Caller caller) {
     /** Empty if root or the caller owns every directory and link on the way to the key. */
     Optional<String> foreignDirectory(Path key) {
         try {
-            PathWalk walk = PathWalk.of(key, true, (step, inode) -> isForeignStep(inode));
+            PathWalk walk = PathWalk.of(key, true, (_, inode) -> isForeignStep(inode));
             return walk.stopped()
                     ? Optional.of("warning: " + walk.path() + " belongs to user "
                             + Files.getOwner(walk.path(), LinkOption.NOFOLLOW_LINKS)
@@ -21,7 +21,7 @@ record KeyWarnings(Caller caller) {
                             + ", who can delete or replace files in it. Keys written to " + key
                             + " belong to you. If that user needs them, use chown.")
                     : Optional.empty();
-        } catch (IOException missingBelowOwnDirectories) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

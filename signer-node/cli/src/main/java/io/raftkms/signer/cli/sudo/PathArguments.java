@@ -33,7 +33,7 @@ final class PathArguments {
                 given.map(Path.class::cast)
                         .filter(path ->
                                 role == PathRole.HOME || !path.toString().equals("-"))
-                        .forEach(path -> paths.computeIfAbsent(role, first -> new ArrayList<>())
+                        .forEach(path -> paths.computeIfAbsent(role, _ -> new ArrayList<>())
                                 .add(environment.directory().resolve(path).normalize()));
             }
         }
@@ -131,7 +131,7 @@ final class PathArguments {
                     .filter(value -> !value.isEmpty())
                     .findFirst()
                     .map(value -> environment.directory().resolve(value).normalize());
-        } catch (InvalidPathException reportedByTheCommand) {
+        } catch (InvalidPathException _) {
             return Optional.empty();
         }
     }

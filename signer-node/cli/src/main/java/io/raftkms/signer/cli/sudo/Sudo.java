@@ -182,9 +182,9 @@ public final class Sudo {
 
     private static boolean isControlled(Path path, int owner, Set<Integer> groups) {
         try {
-            return PathWalk.of(path, true, (file, inode) -> FileServer.isControlled(inode, owner, groups))
+            return PathWalk.of(path, true, (_, inode) -> FileServer.isControlled(inode, owner, groups))
                     .stopped();
-        } catch (IOException reportedByTheCommand) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -135,7 +135,7 @@ public final class AdminRoutes {
     }
 
     static <Q, R> void post(Router router, AdminRoute<Q, R> route, Function<Q, CompletableFuture<R>> command) {
-        postTellingForwarded(router, route, (request, forwarded) -> command.apply(request));
+        postTellingForwarded(router, route, (request, _) -> command.apply(request));
     }
 
     /** As {@code post}, for a command that must know whether another member has passed the call on. */
@@ -167,7 +167,7 @@ public final class AdminRoutes {
     }
 
     private static void send(RoutingContext context, CompletableFuture<AdminReply> reply) {
-        reply.thenAccept(whole -> context.vertx().runOnContext(ignored -> send(context, whole)));
+        reply.thenAccept(whole -> context.vertx().runOnContext(_ -> send(context, whole)));
     }
 
     static void send(RoutingContext context, AdminReply reply) {

@@ -201,7 +201,7 @@ public final class AdminServer implements AutoCloseable {
         }
         try {
             AdminTransport.requireListener(socket);
-        } catch (IOException nobody) {
+        } catch (IOException _) {
             return;
         }
         throw new FileAlreadyExistsException("another process listens on it");

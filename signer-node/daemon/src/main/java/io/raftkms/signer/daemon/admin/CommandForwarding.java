@@ -70,7 +70,7 @@ public final class CommandForwarding implements RouteGroup {
         PeerCalls.COMMAND
                 .ask(member, leader.get(), command, LIMIT)
                 .exceptionally(failure -> lost(leader.get(), failure))
-                .thenAccept(reply -> loop.runOnContext(ignored -> answer(context, reply)));
+                .thenAccept(reply -> loop.runOnContext(_ -> answer(context, reply)));
     }
 
     /** Passes a call of this member's own on to the leader. Fails with {@link CommandException}. */

@@ -67,7 +67,7 @@ public final class ConfirmCommands implements RouteGroup {
         }
         return Arguments.usage(() -> confirmations.confirm(key, RpcAddresses.parse(request.rpc(), request.rpcCa())))
                 .map(ended -> ended.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenApply(done -> report(key)))
+                        .thenApply(_ -> report(key)))
                 .orElseGet(() -> notRead(key));
     }
 

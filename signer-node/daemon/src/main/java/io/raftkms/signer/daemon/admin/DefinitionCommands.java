@@ -51,7 +51,7 @@ public final class DefinitionCommands implements RouteGroup {
         return definitions.isCurrent()
                 ? CompletableFuture.completedFuture(report())
                 : CompletableFuture.runAsync(definitions::awaitCurrent, blocking)
-                        .thenApply(current -> report());
+                        .thenApply(_ -> report());
     }
 
     private DefinitionsReport report() {
@@ -78,7 +78,7 @@ public final class DefinitionCommands implements RouteGroup {
         for (Change change : changes) {
             String id = change.wanted().id();
             for (String node : ChainChanges.nodesOnlyOf(change.wanted(), change.expected())) {
-                String owner = takenBy.computeIfAbsent(node, free -> id);
+                String owner = takenBy.computeIfAbsent(node, _ -> id);
                 if (!owner.equals(id)) {
                     throw ChainChanges.nodeInUse(node, owner);
                 }
@@ -91,7 +91,7 @@ public final class DefinitionCommands implements RouteGroup {
     /** A request that was carried out already passes, so a caller can repeat it when the answer was lost. */
     private ChainDefinition checked(Optional<ChainDefinition> present, Change change) {
         // A removal follows the seal, so it must not fail because a setting was changed in between.
-        Optional<ChainDefinition> removed = present.filter(chain -> change.expected() != null
+        Optional<ChainDefinition> removed = present.filter(_ -> change.expected() != null
                         && change.wanted().equals(change.expected().withRemoved(true)))
                 .filter(chain -> chain.publicKey().equals(change.wanted().publicKey()))
                 .map(chain -> chain.withRemoved(true));

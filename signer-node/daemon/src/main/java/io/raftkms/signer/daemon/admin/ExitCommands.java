@@ -105,10 +105,10 @@ public final class ExitCommands implements RouteGroup {
                     : CompletableFuture.completedFuture(null);
             if (request.dryRun()) {
                 return able.thenApply(
-                        ready -> planned.map(rule -> report(rule, rule.state())).orElseGet(this::notEnrolled));
+                        _ -> planned.map(rule -> report(rule, rule.state())).orElseGet(this::notEnrolled));
             }
             SealRequest seal = new SealRequest(key.chainId(), key.publicKey().hex());
-            return able.thenCompose(ready -> onLeader(AdminRoute.SEAL, seal, exports::seal))
+            return able.thenCompose(_ -> onLeader(AdminRoute.SEAL, seal, exports::seal))
                     .thenCompose(done -> done.mark() == null
                             ? CompletableFuture.completedFuture(notEnrolled())
                             : awaitSeal(done.mark(), System.nanoTime() + APPLY_LIMIT.toNanos())
@@ -138,7 +138,7 @@ public final class ExitCommands implements RouteGroup {
             }
             return new CompletableFuture<Void>()
                     .completeOnTimeout(null, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-                    .thenCompose(later -> awaitSeal(at, deadline));
+                    .thenCompose(_ -> awaitSeal(at, deadline));
         }
 
         /** Decides again, because the key has signed until it was sealed. */
@@ -172,7 +172,7 @@ public final class ExitCommands implements RouteGroup {
                     LedgerReport.Mark.of(rule.key().closed().mark()),
                     already,
                     state.map(last -> LedgerReport.Mark.of(last.at())).orElse(null),
-                    state.filter(last -> !request.dryRun())
+                    state.filter(_ -> !request.dryRun())
                             .map(last -> last.encode(format))
                             .orElse(null),
                     state.flatMap(FinalState::signBytes)

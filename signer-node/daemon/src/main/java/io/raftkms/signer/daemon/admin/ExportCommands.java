@@ -93,7 +93,7 @@ public final class ExportCommands implements RouteGroup {
         requireNotOutdated(key);
         return beforeSeal
                 .get()
-                .thenCompose(ready -> ledger.submit(new Command.Seal(key)))
+                .thenCompose(_ -> ledger.submit(new Command.Seal(key)))
                 .thenApply(answer -> answer instanceof Answer.Sealed sealed
                         ? new SealReport(
                                 LedgerReport.Mark.of(sealed.at()),
@@ -133,8 +133,8 @@ public final class ExportCommands implements RouteGroup {
         }
         requireTransferable(key, format, request);
         return requireKey(key, format)
-                .thenCompose(able -> beforeSeal.get())
-                .thenCompose(ready -> ledger.submit(new Command.Seal(key)))
+                .thenCompose(_ -> beforeSeal.get())
+                .thenCompose(_ -> ledger.submit(new Command.Seal(key)))
                 .thenCompose(answer -> {
                     if (answer instanceof Answer.Refused refused) {
                         throw new CommandException(MessageCode.EXPORT_REFUSED, refused.reason());
@@ -154,7 +154,7 @@ public final class ExportCommands implements RouteGroup {
                     .orElse("");
             return new ExitRule.Home(
                     copied, restored, madeBy.equals(HomeOrigin.RECOVER), madeBy.equals(HomeOrigin.GROW));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return new ExitRule.Home(copied, restored, true, false);
         }
     }
@@ -170,7 +170,7 @@ public final class ExportCommands implements RouteGroup {
     }
 
     private void requireTransferable(KeyId key, ExportFormat format, ExportRequest request) {
-        member.ledger().key(key).filter(state -> format.readByOtherSigners()).ifPresent(state -> {
+        member.ledger().key(key).filter(_ -> format.readByOtherSigners()).ifPresent(state -> {
             if (rule(state, request.acceptUnconfirmed()).plan() instanceof Plan.Refuse refused) {
                 throw refused.toException();
             }

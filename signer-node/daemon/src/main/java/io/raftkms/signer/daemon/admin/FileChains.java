@@ -54,7 +54,7 @@ public final class FileChains implements RouteGroup, PeerService<Nothing, FileCh
                 .map(this::ask)
                 .toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> new FileChainsReport(
+                .thenApply(_ -> new FileChainsReport(
                         asked.stream().map(CompletableFuture::join).toList()));
     }
 

@@ -95,8 +95,8 @@ public final class GroupCommands implements RouteGroup {
         return successor
                 .map(this::requireKeys)
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenCompose(fit -> requireShares(request, group))
-                .thenCompose(enough -> change(change, group));
+                .thenCompose(_ -> requireShares(request, group))
+                .thenCompose(_ -> change(change, group));
     }
 
     /** Answers with the unchanged membership, or fails with {@link CommandException}. */

@@ -83,7 +83,7 @@ public final class GuessCommands implements RouteGroup {
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));
         return CompletableFuture.allOf(returned.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> new FreeReport(
+                .thenApply(_ -> new FreeReport(
                         key.chainId(),
                         key.publicKey().hex(),
                         open.stream()

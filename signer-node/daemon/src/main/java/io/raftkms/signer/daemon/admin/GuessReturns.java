@@ -77,7 +77,7 @@ public final class GuessReturns implements PeerService<Command.Return, Nothing> 
                 .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(answers)
                 .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(unanswered -> null);
+                .exceptionally(_ -> null);
     }
 
     private Stream<Command.Return> ofEarlierRuns() {
@@ -88,7 +88,7 @@ public final class GuessReturns implements PeerService<Command.Return, Nothing> 
                 .flatMap(state -> state.guesses().stream()
                         .filter(guess -> isOf(member.self(), guess) && provesUnused.test(state.key(), guess))
                         // Read last, since a home stops counting as a copy when its marks have become unconfirmed.
-                        .filter(guess -> member.ledger()
+                        .filter(_ -> member.ledger()
                                 .key(state.key())
                                 .flatMap(KeyState::doubt)
                                 .isEmpty())
@@ -108,7 +108,7 @@ public final class GuessReturns implements PeerService<Command.Return, Nothing> 
 
     @Override
     public CompletableFuture<Nothing> answer(MemberId caller, Command.Return unused) {
-        return member.submit(unused).thenApply(outcome -> Nothing.NOTHING);
+        return member.submit(unused).thenApply(_ -> Nothing.NOTHING);
     }
 
     private static boolean isOf(MemberId maker, Guess guess) {

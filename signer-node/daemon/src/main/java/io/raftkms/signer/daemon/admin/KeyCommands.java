@@ -30,7 +30,7 @@ public final class KeyCommands implements RouteGroup {
                     AdminRoute.DELETE_KEY,
                     request -> CompletableFuture.supplyAsync(() -> delete.apply(request), blocking));
             AdminRoutes.post(
-                    router, AdminRoute.ENCRYPT_KEYS, request -> CompletableFuture.supplyAsync(encrypt, blocking));
+                    router, AdminRoute.ENCRYPT_KEYS, _ -> CompletableFuture.supplyAsync(encrypt, blocking));
         };
     }
 

@@ -39,9 +39,9 @@ public final class LeadershipCommands implements RouteGroup {
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.TRANSFER, this::transfer);
-        AdminRoutes.post(router, AdminRoute.STEP_DOWN, request -> stepDown());
-        AdminRoutes.post(router, AdminRoute.DRAIN, request -> drain());
-        AdminRoutes.post(router, AdminRoute.UNDRAIN, request -> undrain());
+        AdminRoutes.post(router, AdminRoute.STEP_DOWN, _ -> stepDown());
+        AdminRoutes.post(router, AdminRoute.DRAIN, _ -> drain());
+        AdminRoutes.post(router, AdminRoute.UNDRAIN, _ -> undrain());
     }
 
     /** Moves leadership: to the named member, else to one that could lead. If none says so, Raft chooses. */
@@ -76,7 +76,7 @@ public final class LeadershipCommands implements RouteGroup {
     /** Ends this member's leadership; it may win the election that follows. */
     public CompletableFuture<StepDownReport> stepDown() {
         view.requireLeader();
-        return member.stepDown(LIMIT).handle((done, failure) -> {
+        return member.stepDown(LIMIT).handle((_, failure) -> {
             if (failure != null) {
                 throw new CommandException(
                         MessageCode.TRANSFER_FAILED, "this member is still the leader: " + reason(failure));

@@ -91,7 +91,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         Command.Lower command = lowering(key, request, request.reason());
         requireLeader();
-        return checkNodes(command).thenCompose(checked -> append(command)).thenApply(answer -> lowered(key, answer));
+        return checkNodes(command).thenCompose(_ -> append(command)).thenApply(answer -> lowered(key, answer));
     }
 
     /**
@@ -104,7 +104,7 @@ public final class LedgerCommands implements RouteGroup {
         Command.Lower command = lowering(key, request, "check");
         MarkReport report = lowered(key, rehearse(command));
         return checkNodes(command)
-                .thenApply(checked -> report.repeatingUpTo(
+                .thenApply(_ -> report.repeatingUpTo(
                         LoweringRisk.lastRepeatedHeight(member.ledger().key(key).orElseThrow(), command)));
     }
 
@@ -175,7 +175,7 @@ public final class LedgerCommands implements RouteGroup {
                         planning.plan(
                                 Intent.of(state.key(), new Claim.Resumption()), facts(state.key(), Optional.empty()))));
         return CompletableFuture.allOf(plans.values().toArray(CompletableFuture<?>[]::new))
-                .thenCompose(all -> {
+                .thenCompose(_ -> {
                     Map<KeyId, Gate.Cleared> cleared = new LinkedHashMap<>();
                     plans.forEach((key, plan) -> cleared.put(
                             key, plan.join().unattended().requireCleared().orElseThrow()));
@@ -185,7 +185,7 @@ public final class LedgerCommands implements RouteGroup {
                     return CompletableFuture.allOf(cleared.entrySet().stream()
                                     .map(each -> submit(each.getKey(), each.getValue()))
                                     .toArray(CompletableFuture<?>[]::new))
-                            .thenApply(done -> pauses(
+                            .thenApply(_ -> pauses(
                                     new Answer.Pauses(member.ledger().keys().stream()
                                             .filter(state -> selection.includes(state.key()))
                                             .toList()),
@@ -199,7 +199,7 @@ public final class LedgerCommands implements RouteGroup {
         return CompletableFuture.allOf(keys.stream()
                         .map(state -> submit(command.apply(new KeySelection.One(state.key()))))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new Answer.Pauses(member.ledger().keys()));
+                .thenApply(_ -> new Answer.Pauses(member.ledger().keys()));
     }
 
     /** Accepts any chain, not only those in this member's configuration: a pause must never fail because of that. */

@@ -59,7 +59,7 @@ public final class MemberRoutes implements RouteGroup {
                 router,
                 AdminRoute.PROCESS,
                 () -> CompletableFuture.completedFuture(process(member.self().name())));
-        AdminRoutes.post(router, AdminRoute.RELOAD, request -> CompletableFuture.supplyAsync(reload, blocking));
+        AdminRoutes.post(router, AdminRoute.RELOAD, _ -> CompletableFuture.supplyAsync(reload, blocking));
     }
 
     private CompletableFuture<CertificateReport> certificates() {
@@ -68,7 +68,7 @@ public final class MemberRoutes implements RouteGroup {
                 .map(other -> CompletableFuture.supplyAsync(() -> shownBy(other), blocking))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> {
+                .thenApply(_ -> {
                     Instant now = clock.instant();
                     return new CertificateReport(
                             member.self().name(),

@@ -109,7 +109,7 @@ public final class PlanCommands implements RouteGroup {
      */
     CompletableFuture<EnrolmentReport> submit(SubmitRequest submission, boolean forwarded) {
         PlanRequest request = submission.intent();
-        Optional<MemberId> other = otherLeader().filter(any -> !forwarded);
+        Optional<MemberId> other = otherLeader().filter(_ -> !forwarded);
         if (request.dryRun()) {
             throw new CommandException(MessageCode.USAGE, "a dry run cannot be submitted");
         }
@@ -123,7 +123,7 @@ public final class PlanCommands implements RouteGroup {
         KeyId key = ledger.key(request.chainId(), request.publicKey());
         Intent intent = Arguments.usage(() -> PlanMessages.intent(request, key));
         Optional<String> remoteLeader = other.or(
-                        () -> Optional.of(member.self()).filter(self -> forwarded))
+                        () -> Optional.of(member.self()).filter(_ -> forwarded))
                 .map(MemberId::name);
         Observation seen = submission.cleared();
         CompletableFuture<Facts> facts = seen == null
@@ -137,7 +137,7 @@ public final class PlanCommands implements RouteGroup {
                             ? PreviousRelease.submit(member, other.get(), intent, planned, cleared)
                             : ledger.submit(key, cleared))
                     .orElse(CompletableFuture.completedFuture(null));
-            return done.thenApply(all -> planned.result().orElseThrow().with(planned.unchecked()));
+            return done.thenApply(_ -> planned.result().orElseThrow().with(planned.unchecked()));
         });
     }
 
@@ -150,7 +150,7 @@ public final class PlanCommands implements RouteGroup {
         RpcAddresses given = Arguments.usage(() -> addresses(request.nodes()));
         Optional<ShownPosition> own = highestShown(request, key);
         Facts facts = ledger.planning().facts(key, given, () -> holders(key), () -> ledger.nodes(key), remoteLeader);
-        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(any -> !request.dryRun())))
+        return shown.exchange(ShownPosition.OfKey.of(key, own.filter(_ -> !request.dryRun())))
                 .thenApply(all -> facts.showing(
                         ShownPosition.highest(Stream.concat(own.stream(), Stream.ofNullable(all.highest()))),
                         shown.horcrux(all)));

@@ -139,7 +139,7 @@ final class PreviousRelease {
                     boolean nodeConfirms = first instanceof Command.Enrol enrol && !enrol.withoutFile();
                     ImportRequest request = ImportRequest.withoutFile(id, key, at.nextHeight() - 1, nodeConfirms);
                     enrolled = CommandForwarding.ask(member, leader, AdminRoute.IMPORT, request, LIMIT);
-                    raise = Optional.of(RaiseRequest.of(id, key, at, false)).filter(any -> !at.endsHeight());
+                    raise = Optional.of(RaiseRequest.of(id, key, at, false)).filter(_ -> !at.endsHeight());
                 }
                 case Claim.FirstMark _, Claim.HigherMark _, Claim.Resumption _, Claim.Inheritance _ -> {
                     Enrolment enrolment = ((Command.Enrol) first).enrolment();
@@ -153,7 +153,7 @@ final class PreviousRelease {
             }
         }
         return raise.<CompletableFuture<?>>map(request -> enrolled.thenCompose(
-                        done -> CommandForwarding.ask(member, leader, AdminRoute.RAISE, request, LIMIT)))
+                        _ -> CommandForwarding.ask(member, leader, AdminRoute.RAISE, request, LIMIT)))
                 .orElse(enrolled);
     }
 }

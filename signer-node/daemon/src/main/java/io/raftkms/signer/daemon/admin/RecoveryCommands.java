@@ -147,7 +147,7 @@ public final class RecoveryCommands implements RouteGroup {
         }
         return successors
                 .apply(one.key())
-                .thenCompose(next -> next.map(key -> submit(one, next).thenApply(done -> report(key, false)))
+                .thenCompose(next -> next.map(key -> submit(one, next).thenApply(_ -> report(key, false)))
                         .orElseGet(() -> enrolItself(one)));
     }
 
@@ -162,7 +162,7 @@ public final class RecoveryCommands implements RouteGroup {
             return CompletableFuture.completedFuture(
                     leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
         }
-        return submit(one, Optional.empty()).thenApply(done -> report(one.key(), already));
+        return submit(one, Optional.empty()).thenApply(_ -> report(one.key(), already));
     }
 
     private static RecoverReport.Key leftOut(RequestedKey one, String reason) {

@@ -29,7 +29,7 @@ public record RelayRoutes(
     public void addTo(Router router) {
         AdminRoutes.get(router, RelayRoute.STATE, () -> CompletableFuture.completedFuture(state.get()));
         router.post().handler(BodyHandler.create(false).setBodyLimit(AdminRoutes.MAX_BODY));
-        AdminRoutes.post(router, AdminRoute.RELOAD, request -> CompletableFuture.supplyAsync(reload, blocking));
+        AdminRoutes.post(router, AdminRoute.RELOAD, _ -> CompletableFuture.supplyAsync(reload, blocking));
         AdminRoutes.post(router, RelayRoute.UPDATE, update);
     }
 }

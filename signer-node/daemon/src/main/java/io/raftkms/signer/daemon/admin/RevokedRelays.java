@@ -64,7 +64,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         Problem problem = null;
         try {
             names = RelayNames.parse(String.join("\n", SavedFile.lines(file)));
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {
             problem = ProblemKind.DISK.seen(
@@ -92,8 +92,8 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
                     MessageCode.USAGE, "a relay name must be 1-32 lower-case letters, digits and hyphens");
         }
         return CompletableFuture.runAsync(() -> add(Set.of(name)), blocking)
-                .thenCompose(stored -> tellOthers())
-                .thenApply(told -> {
+                .thenCompose(_ -> tellOthers())
+                .thenApply(_ -> {
                     Map<Boolean, List<String>> byOutcome = member.group().ids().stream()
                             .sorted(Comparator.comparing(MemberId::name))
                             .collect(Collectors.partitioningBy(

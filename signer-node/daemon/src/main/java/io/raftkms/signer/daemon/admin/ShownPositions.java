@@ -80,7 +80,7 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                     .map(voter -> ask(voter, own))
                     .toList();
             return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> highestOfMajority(
+                    .thenApply(_ -> highestOfMajority(
                             own, replies.stream().map(CompletableFuture::join).toList()));
         });
     }
@@ -194,7 +194,7 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                 DurableFiles.replace(file, Json.LENIENT.writeValueAsBytes(all));
             }
             return highest;
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new CommandException(
                     MessageCode.FILE_UNREADABLE,
                     file + " cannot be read or written, and it records how far other signers have signed",

@@ -134,7 +134,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
         List<CompletableFuture<Optional<String>>> asked =
                 member.group().ids().stream().map(id -> ask(id, step)).toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> asked.stream()
+                .thenApply(_ -> asked.stream()
                         .flatMap(one -> one.join().stream())
                         .sorted()
                         .toList());
@@ -144,7 +144,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
         CompletableFuture<DrillReply> reply = id.equals(member.self())
                 ? PeerCalls.DRILL.askSelf(member, step, this)
                 : PeerCalls.DRILL.ask(member, id, step, ANSWER);
-        return reply.exceptionally(failure -> new DrillReply(false, "it does not answer"))
+        return reply.exceptionally(_ -> new DrillReply(false, "it does not answer"))
                 .thenApply(said -> said.agreed()
                         ? Optional.empty()
                         : Optional.of("member " + id.name() + " cannot take part: "

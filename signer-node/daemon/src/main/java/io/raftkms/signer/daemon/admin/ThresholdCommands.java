@@ -143,7 +143,7 @@ public final class ThresholdCommands implements RouteGroup {
                 .forEach(key ->
                         outcomes.put(key, CompletableFuture.completedFuture(key).thenCompose(command)));
         return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture<?>[]::new))
-                .handle((all, failure) -> report(outcomes));
+                .handle((_, _) -> report(outcomes));
     }
 
     private static SharesReport report(Map<KeyId, CompletableFuture<SharesOutcome>> outcomes) {
@@ -157,7 +157,7 @@ public final class ThresholdCommands implements RouteGroup {
                     throw e;
                 }
                 chainsByReason
-                        .computeIfAbsent(refused.failures().get(0).detail(), any -> new ArrayList<>())
+                        .computeIfAbsent(refused.failures().get(0).detail(), _ -> new ArrayList<>())
                         .add(
                                 key.chainId()
                                                 .equals(ConsensusAddress.of(key.publicKey())

@@ -129,7 +129,7 @@ public final class UpgradeCommands implements RouteGroup {
                     .toList();
             return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
                     .thenApply(
-                            all -> asked.stream().map(CompletableFuture::join).toList());
+                            _ -> asked.stream().map(CompletableFuture::join).toList());
         }
 
         /**

@@ -145,7 +145,7 @@ final class AuditEvents {
 
     /** A snapshot replaced the state. */
     static AuditEvent restored(long index) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             if (index > chain.coveredIndex()) {
                 ObjectNode fields = fields().put("why", "snapshot")
                         .put("from_index", chain.coveredIndex() + 1)
@@ -188,7 +188,7 @@ final class AuditEvents {
         Optional<String> rawBytes = Optional.of(request.rawBytes())
                 .filter(raw -> raw.size() <= MAX_RAW_BYTES)
                 .map(AuditEvents::hex);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             fields.put("validator", text(validator));
@@ -203,13 +203,13 @@ final class AuditEvents {
 
     /** Another member passed an operator's command on to this one, the leader. */
     static AuditEvent forwarded(String from, String path) {
-        return (chain, alarm) ->
+        return (chain, _) ->
                 chain.append("forwarded", fields().put("from", from).put("command", path));
     }
 
     /** The operator's word has replaced a check of a key's earlier votes. */
     static AuditEvent override(KeyId key, String detail) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             chain.append("override", fields.put("detail", text(detail)));
@@ -217,7 +217,7 @@ final class AuditEvents {
     }
 
     static AuditEvent statements(KeyId key, List<Statement> made) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             String names = made.stream()
@@ -229,7 +229,7 @@ final class AuditEvents {
 
     /** A key or a share left or reached this member. */
     static AuditEvent keyPushed(String action, String other, ConsensusPublicKey key, String detail) {
-        return (chain, alarm) -> chain.append(
+        return (chain, _) -> chain.append(
                 "push",
                 fields().put("action", action)
                         .put("peer", other)
@@ -239,7 +239,7 @@ final class AuditEvents {
 
     /** Something happened to this member's share of a key. */
     static AuditEvent shares(String action, ConsensusPublicKey key, String detail) {
-        return (chain, alarm) -> chain.append(
+        return (chain, _) -> chain.append(
                 "shares",
                 fields().put("action", action)
                         .put("address", ConsensusAddress.of(key).hex())
@@ -251,7 +251,7 @@ final class AuditEvents {
         Consumer<ObjectNode> asker = link(link);
         Consumer<ObjectNode> asked = asked(request);
         boolean dated = !(request instanceof PrivvalRequest.SignRawBytes);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             asker.accept(fields);
@@ -274,7 +274,7 @@ final class AuditEvents {
         String chainId = link.chainId();
         Consumer<ObjectNode> asker = link(link);
         Consumer<ObjectNode> asked = asked(request);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields().put("chain", text(chainId));
             asker.accept(fields);
             asked.accept(fields);

@@ -69,7 +69,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private static final String NO_CHAIN = "";
 
     /** Ends the thread's wait for the next tick. It takes no place in the queue. */
-    private static final Queued WAKE_UP = new Queued(NO_CHAIN, 0, (chain, alarm) -> {});
+    private static final Queued WAKE_UP = new Queued(NO_CHAIN, 0, (_, _) -> {});
 
     private static final Duration CLOSE = Duration.ofSeconds(3);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -211,7 +211,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     @Override
     public void passed(long term, long index) {
         if (index > known) {
-            record((chain, alarm) -> chain.noteLogIndex(index));
+            record((chain, _) -> chain.noteLogIndex(index));
         }
     }
 
@@ -314,7 +314,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             } catch (RuntimeException | Error defect) {
                 alarms.failed("an event could not be written", defect);
                 unreported++;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 break;
             }
@@ -331,7 +331,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         writeGapRecord();
         if (event != null) {
             written += writer.isStopped() ? 0 : 1;
-            event.write(writer, conflict -> alarms.conflict());
+            event.write(writer, _ -> alarms.conflict());
         }
         if (System.nanoTime() - tickAt >= SECOND) {
             tick();

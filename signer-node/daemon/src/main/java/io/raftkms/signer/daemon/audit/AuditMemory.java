@@ -31,7 +31,7 @@ record AuditMemory(AuditHead head, Optional<String> anchorFault, boolean hadMark
                 return of(head.get());
             }
             fault = Files.exists(anchor) ? AuditAnchor.EMPTY : MISSING;
-        } catch (IOException | IllegalArgumentException unusable) {
+        } catch (IOException | IllegalArgumentException _) {
             fault = "damaged";
         }
         return new AuditMemory(AuditHead.NONE, Optional.of(fault), hadMarks);

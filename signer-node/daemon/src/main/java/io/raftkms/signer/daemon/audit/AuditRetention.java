@@ -57,7 +57,7 @@ final class AuditRetention {
                 }
             }
             return Optional.empty();
-        } catch (AuditFormatException | IllegalArgumentException damaged) {
+        } catch (AuditFormatException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -76,7 +76,7 @@ public record AuditTail(
                         ? -1
                         : AuditLine.parse(Arrays.copyOfRange(end, start, stop)).upto();
             }
-        } catch (IOException | AuditFormatException unknown) {
+        } catch (IOException | AuditFormatException _) {
             return -1;
         }
     }

@@ -339,7 +339,7 @@ public final class AuditWriter implements AutoCloseable {
             } finally {
                 current.close();
             }
-        } catch (IOException alreadyBroken) {
+        } catch (IOException _) {
             pending.reset();
         }
     }

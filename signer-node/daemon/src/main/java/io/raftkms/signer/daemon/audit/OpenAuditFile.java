@@ -67,7 +67,7 @@ final class OpenAuditFile {
         try {
             BasicFileAttributes found = Files.readAttributes(file.path(), BasicFileAttributes.class);
             return Objects.equals(found.fileKey(), fileKey) && found.size() == size;
-        } catch (NoSuchFileException gone) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }

@@ -75,7 +75,7 @@ public final class RelaySuccession {
     private void keep(CertificateFacts successor) {
         try {
             new AuthorityFile(files.ca()).keepSuccessor(successor);
-            RelayTls next = RelayTls.load(files, clock, (fault, detail) -> {});
+            RelayTls next = RelayTls.load(files, clock, (_, _) -> {});
             if (tls.isSameRelay(next)) {
                 tls.use(next);
                 LOG.info("every member has a certificate from the new CA; the old CA is no longer trusted");

@@ -137,7 +137,7 @@ import java.util.concurrent.CompletableFuture;
  * PeerDispatcher#serve}. Never change the bytes of a released call, because members of two releases run side by side.
  */
 public final class PeerCalls {
-    private static final Codec<Nothing> NO_BYTES = new Codec<>(nothing -> new byte[0], bytes -> Nothing.NOTHING);
+    private static final Codec<Nothing> NO_BYTES = new Codec<>(_ -> new byte[0], _ -> Nothing.NOTHING);
     private static final Codec<Boolean> STORED =
             new Codec<>(stored -> ascii(stored ? "stored" : ""), bytes -> Arrays.equals(bytes, ascii("stored")));
 
@@ -190,7 +190,7 @@ public final class PeerCalls {
             Marker.beforeBody("return "),
             new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Return.class)),
             NO_BYTES,
-            (called, caller, unused) ->
+            (_, caller, unused) ->
                     unused.guess().member().equals(caller.toString()) ? Optional.empty() : Optional.of(Nothing.NOTHING),
             Nothing.NOTHING);
 
@@ -213,7 +213,7 @@ public final class PeerCalls {
             jsonObject(AskedKeys.class),
             json(HeldKeys.class),
             Right.voterWithKeys(
-                    caller -> new HeldKeys(List.of(), false, "it accepts keys only from a voter with keys")),
+                    _ -> new HeldKeys(List.of(), false, "it accepts keys only from a voter with keys")),
             new HeldKeys(List.of(), false, "it cannot read the request"));
 
     /** Gives a member keys. No call fetches a key. */
@@ -222,7 +222,7 @@ public final class PeerCalls {
             Marker.beforeBody("give-keys "),
             jsonObject(GivenKeys.class),
             json(TakenKeys.class),
-            Right.voterWithKeys(caller -> new TakenKeys(List.of("it accepts keys only from a voter with keys"))),
+            Right.voterWithKeys(_ -> new TakenKeys(List.of("it accepts keys only from a voter with keys"))),
             new TakenKeys(List.of("it cannot read the request")));
 
     /** Asks an invited member for the key to which {@link #SEALED_KEYS} must be encrypted. */
@@ -235,7 +235,7 @@ public final class PeerCalls {
             Marker.beforeBody("sealed-keys "),
             new Codec<>(ByteString::toByteArray, ByteString::copyFrom),
             json(TakenKeys.class),
-            Right.voterWithKeys(caller -> new TakenKeys(List.of("it accepts keys only from a voter with keys"))),
+            Right.voterWithKeys(_ -> new TakenKeys(List.of("it accepts keys only from a voter with keys"))),
             new TakenKeys(List.of("it cannot read the request")));
 
     /** Asks the leader to append a definition that the caller has signed. The leader may be a witness. */
@@ -244,7 +244,7 @@ public final class PeerCalls {
             Marker.beforeBody("define "),
             new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Define.class)),
             json(AppendReply.class),
-            Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can change a definition")),
+            Right.voterWithKeys(_ -> new AppendReply(false, "only a voter with keys can change a definition")),
             new AppendReply(false, "the leader cannot read the definition"));
 
     /** Asks the leader to append a rotation, because the caller has seen that the chain changes keys. */
@@ -253,7 +253,7 @@ public final class PeerCalls {
             Marker.beforeBody("rotate "),
             new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Rotate.class)),
             json(AppendReply.class),
-            Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can rotate a key")),
+            Right.voterWithKeys(_ -> new AppendReply(false, "only a voter with keys can rotate a key")),
             new AppendReply(false, "the leader cannot read the rotation"));
 
     public static final PeerCall<JournalPage, Boolean> JOURNAL = new PeerCall<>(
@@ -261,7 +261,7 @@ public final class PeerCalls {
             Marker.beforeBody("journal "),
             new Codec<>(AdminJson::compact, jsonObject(JournalPage.class).reader()),
             STORED,
-            Right.voterWithKeys(caller -> false),
+            Right.voterWithKeys(_ -> false),
             false);
 
     public static final PeerCall<Observations.Question, Observations> OBSERVATIONS = new PeerCall<>(
@@ -294,7 +294,7 @@ public final class PeerCalls {
             Marker.beforeBody("store-page "),
             jsonObject(BlockPage.class),
             STORED,
-            Right.voterWithKeys(caller -> false),
+            Right.voterWithKeys(_ -> false),
             false);
 
     /** A page whose causes can still change. The member keeps it in memory. */
@@ -303,7 +303,7 @@ public final class PeerCalls {
             Marker.beforeBody("draft-page "),
             jsonObject(BlockPage.class),
             STORED,
-            Right.voterWithKeys(caller -> false),
+            Right.voterWithKeys(_ -> false),
             false);
 
     /** The member keeps the higher of this position and its own, and replies with that. */
@@ -487,7 +487,7 @@ public final class PeerCalls {
     public record AskedStretches(Map<String, List<Stretch.Gap>> gaps) {
         public AskedStretches {
             gaps = new TreeMap<>(gaps);
-            gaps.replaceAll((chainId, some) -> List.copyOf(some));
+            gaps.replaceAll((_, some) -> List.copyOf(some));
         }
     }
 

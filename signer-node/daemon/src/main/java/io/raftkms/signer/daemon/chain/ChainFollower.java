@@ -254,7 +254,7 @@ final class ChainFollower {
     private void watchOwnNodes(boolean looks) throws InterruptedException {
         boolean amongWitnesses = !settings.usesRelays() && !settings.relays().isEmpty();
         if (looks && amongWitnesses) {
-            witnesses.look(List.of(), 0, height -> false, Duration.ZERO);
+            witnesses.look(List.of(), 0, _ -> false, Duration.ZERO);
         }
         own.saw(
                 (amongWitnesses ? witnesses.answers() : node.answers()).stream().filter(this::isOwn),
@@ -540,7 +540,7 @@ final class ChainFollower {
             return Optional.of("node " + node + ": it has newer blocks, but gives no final commit for block "
                     + unfinishedFrom.orElse(next));
         }
-        return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
+        return halt.tip().filter(_ -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
     }
 
     private Optional<OtherChain> otherChain() {
@@ -577,7 +577,7 @@ final class ChainFollower {
 
     private Supplier<ChainObservation> see() {
         Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
-        Optional<ValidatorSet> set = presentValidators().filter(known -> trouble.isEmpty());
+        Optional<ValidatorSet> set = presentValidators().filter(_ -> trouble.isEmpty());
         Progress progress = trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN;
         Optional<Long> haltedAt = progress == Progress.HALTED ? Optional.of(halt.waitsAt()) : Optional.empty();
         Optional<Tip> tip = halt.tip();
@@ -603,7 +603,7 @@ final class ChainFollower {
                 corroborated,
                 trouble.orElse(null),
                 keys,
-                trouble.flatMap(why -> otherChain()).orElse(null),
+                trouble.flatMap(_ -> otherChain()).orElse(null),
                 nodes);
     }
 
@@ -623,7 +623,7 @@ final class ChainFollower {
                 node.failsInTls() && check.signedHeight() == 0 ? ProblemKind.CONFIGURATION : ProblemKind.RPC_FAILING;
         boolean longReplaced = replaced && nanoTime.getAsLong() - replacedNanos > SPARE_PATIENCE_NANOS;
         trouble(longReplaced ? 0 : TOLD_FAILURES)
-                .filter(why -> !fellSilent && !mistaken)
+                .filter(_ -> !fellSilent && !mistaken)
                 .ifPresent(why -> found.add(
                         replaced && kind == ProblemKind.RPC_FAILING
                                 ? ProblemKind.SPARE_RPC_FAILING

@@ -39,7 +39,7 @@ public final class ChainReaders {
             Supplier<List<ChainSettings>> configured,
             Function<String, Optional<ChainDefinition>> definitions,
             RelayedRpc relayed) {
-        this(configured, definitions, relayed, id -> List.of());
+        this(configured, definitions, relayed, _ -> List.of());
     }
 
     /**

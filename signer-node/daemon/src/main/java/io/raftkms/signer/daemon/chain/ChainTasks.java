@@ -96,7 +96,7 @@ public final class ChainTasks {
         try {
             task.run();
             defects.end(chainId);
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException defect) {
             if (defects.isNew(chainId, defect.toString())) {

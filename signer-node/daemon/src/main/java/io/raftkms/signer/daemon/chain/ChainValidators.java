@@ -57,7 +57,7 @@ final class ChainValidators {
                 hash = commit.validatorsHash();
                 readNanos = nanoTime.getAsLong();
                 retry.reset();
-            } catch (IOException unknown) {
+            } catch (IOException _) {
                 retry.failed();
             }
         }
@@ -79,7 +79,7 @@ final class ChainValidators {
                 } else {
                     follow(rpc.commit(height), own);
                 }
-            } catch (IOException unknown) {
+            } catch (IOException _) {
                 pause.failed();
             }
         }
@@ -90,7 +90,7 @@ final class ChainValidators {
         if (newest > 0 && above(newest).isEmpty()) {
             try {
                 open = Optional.of(rpc.nextValidators(newest + 1));
-            } catch (IOException unknown) {
+            } catch (IOException _) {
                 open = Optional.empty();
             }
         }

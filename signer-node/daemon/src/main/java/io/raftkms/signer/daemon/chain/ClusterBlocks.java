@@ -58,7 +58,7 @@ public final class ClusterBlocks {
         for (Told told : byMember.values()) {
             long since = TimeUnit.NANOSECONDS.toMillis(now - told.atNanos());
             for (BlockStrip strip : told.strips()) {
-                byChain.computeIfAbsent(strip.chainId(), id -> new ArrayList<>())
+                byChain.computeIfAbsent(strip.chainId(), _ -> new ArrayList<>())
                         .add(new BlockStrip(
                                 strip.chainId(), strip.height(), strip.marks(), strip.ageMs() + since, strip.causes()));
             }

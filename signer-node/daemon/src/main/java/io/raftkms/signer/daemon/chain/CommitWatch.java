@@ -46,7 +46,7 @@ public final class CommitWatch {
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainFollower> chains = new ConcurrentSkipListMap<>();
     private final Map<String, BlockHistory> histories = new ConcurrentSkipListMap<>();
-    private volatile Function<BlockStrip, Optional<BlockStrip>> completion = strip -> Optional.empty();
+    private volatile Function<BlockStrip, Optional<BlockStrip>> completion = _ -> Optional.empty();
 
     /**
      * @param configured where this member's chains are read; a reload changes that
@@ -194,7 +194,7 @@ public final class CommitWatch {
 
     /** Starts to compare what is new. Called again and again by one thread. */
     public void check() {
-        check(shared.readers().all(chain -> true));
+        check(shared.readers().all(_ -> true));
     }
 
     /** As {@link #check()}, for exactly these chains. */
@@ -212,7 +212,7 @@ public final class CommitWatch {
             try {
                 follower(chain).start(tasks, reads);
                 unwatched.remove(chain.chainId());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 // Its message may repeat an address with a credential.
                 chains.remove(chain.chainId());
                 unwatched.add(chain.chainId());

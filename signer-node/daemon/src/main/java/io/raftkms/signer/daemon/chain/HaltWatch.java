@@ -309,7 +309,7 @@ final class HaltWatch {
                 return Optional.of(nodes.consensusState(validators.get()));
             }
             return newest == 0 ? Optional.of(HaltedChain.votesAbove(nodes, 0)) : Optional.empty();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -322,7 +322,7 @@ final class HaltWatch {
                     headers.put(below, rpc.commit(below).time());
                 }
             }
-        } catch (IOException pruned) {
+        } catch (IOException _) {
             // The headers that are known have to do.
         }
     }

@@ -37,7 +37,7 @@ public final class HostLoad {
             sampledNanos = nanoTime.getAsLong();
             try (BufferedReader lines = Files.newBufferedReader(counters)) {
                 sample(String.valueOf(lines.readLine()));
-            } catch (IOException | NumberFormatException | IndexOutOfBoundsException unknown) {
+            } catch (IOException | NumberFormatException | IndexOutOfBoundsException _) {
                 saturated = false;
             }
         }

@@ -233,7 +233,7 @@ public final class JailWatch {
             try {
                 keep(new Reading(
                         SlashingRecord.read(rpc.get(), id.address(), newest, outside), outside, nanoTime.getAsLong()));
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 failed();
             }
         }

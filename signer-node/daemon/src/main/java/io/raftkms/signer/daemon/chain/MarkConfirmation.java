@@ -275,7 +275,7 @@ final class MarkConfirmation {
         if (look) {
             Duration patience = run.lookedNanos.isEmpty() ? FOR_WITNESSES : Duration.ZERO;
             run.lookedNanos = OptionalLong.of(nanoTime.getAsLong());
-            witnesses.look(List.of(key), COMMITS, height -> true, patience);
+            witnesses.look(List.of(key), COMMITS, _ -> true, patience);
         }
         List<Progress> followed = new ArrayList<>();
         witnesses.offer(sighting -> {

@@ -56,7 +56,7 @@ public final class PreparedNodes {
                 if (node.isDue()) {
                     tasks.start(source.chainId() + ", node " + node.rpc, node::ask);
                 }
-            } catch (IllegalArgumentException unusableAddress) {
+            } catch (IllegalArgumentException _) {
                 // The commit watch reports it.
             }
         }
@@ -89,7 +89,7 @@ public final class PreparedNodes {
             int failed = 0;
             try {
                 rpc.status();
-            } catch (IOException silent) {
+            } catch (IOException _) {
                 failed = Math.min(failures + 1, SILENT_AFTER);
             }
             failures = failed;

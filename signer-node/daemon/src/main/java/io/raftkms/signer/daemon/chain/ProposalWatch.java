@@ -62,7 +62,7 @@ public final class ProposalWatch {
                 ? configured.get().stream()
                         .filter(chain -> chain.guessVotes() && chain.commits().isPresent())
                         .collect(Collectors.toMap(
-                                ChainSettings::id, chain -> chain.commits().get(), (first, second) -> first))
+                                ChainSettings::id, chain -> chain.commits().get(), (first, _) -> first))
                 : Map.of();
         for (Subscription one : List.copyOf(subscriptions.values())) {
             if (!one.rpc.equals(wanted.get(one.chain))) {
@@ -72,7 +72,7 @@ public final class ProposalWatch {
             }
         }
         wanted.forEach((chain, rpc) -> subscriptions
-                .computeIfAbsent(chain, added -> new Subscription(chain, rpc))
+                .computeIfAbsent(chain, _ -> new Subscription(chain, rpc))
                 .check());
     }
 

@@ -69,7 +69,7 @@ public final class TmkmsWatch {
         this.keys = keys;
         try {
             Json.LENIENT.readTree(record.toFile()).forEachEntry((file, at) -> seen.put(file, at.asText()));
-        } catch (IOException missingOrDamaged) {
+        } catch (IOException _) {
             // The first check notes the present positions.
         }
         this.stored = Map.copyOf(seen);
@@ -93,7 +93,7 @@ public final class TmkmsWatch {
             if (failures.isNew(record, PlainCause.of(e))) {
                 LOG.warn("the check for tmkms failed: {}", PlainCause.of(e));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -185,12 +185,12 @@ public final class TmkmsWatch {
     /** Height 0 for a missing file; empty if the file cannot be read now. */
     private static Optional<HeightRoundStep> positionIn(Path file) {
         if (!Files.isRegularFile(file)) {
-            return Optional.of(HeightRoundStep.ZERO).filter(none -> Files.notExists(file));
+            return Optional.of(HeightRoundStep.ZERO).filter(_ -> Files.notExists(file));
         }
         try (InputStream in = Files.newInputStream(file)) {
             return Optional.of(StateFile.parse(in.readNBytes(FileKind.STATE.maxBytes() + 1))
                     .at());
-        } catch (IOException | FileFormatException unreadable) {
+        } catch (IOException | FileFormatException _) {
             return Optional.empty();
         }
     }

@@ -97,7 +97,7 @@ public final class UpgradeWatch {
                 Optional<UpgradePlan> reached = plan.filter(old -> old.height() <= chain.height() + 1);
                 plan = UpgradePlan.read(rpc.get(), chain.height()).or(() -> reached);
             }
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             pause = AFTER_FAILURE;
         }
         readings.put(chain.chainId(), new Reading(plan, nanoTime.getAsLong() + pause.toNanos(), isHalted(chain)));

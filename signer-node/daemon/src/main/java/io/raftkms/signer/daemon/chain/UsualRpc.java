@@ -102,7 +102,7 @@ public final class UsualRpc {
         for (LinkSettings link : links) {
             if (chainIds.contains(link.chainId())) {
                 addressBeside(link.address())
-                        .ifPresent(address -> wanted.computeIfAbsent(address, any -> new LinkedHashSet<>())
+                        .ifPresent(address -> wanted.computeIfAbsent(address, _ -> new LinkedHashSet<>())
                                 .add(link.chainId()));
             }
         }
@@ -132,7 +132,7 @@ public final class UsualRpc {
         try {
             return Optional.of(new URI("http://" + SocketAddressText.join(host, port.getAsInt())))
                     .filter(address -> HttpHost.of(address).isPresent());
-        } catch (URISyntaxException noAddress) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }
@@ -171,7 +171,7 @@ public final class UsualRpc {
                 return Optional.of(expected);
             } catch (OtherChainException other) {
                 return Optional.of(other.reported());
-            } catch (IOException silent) {
+            } catch (IOException _) {
                 return Optional.empty();
             }
         }

@@ -147,7 +147,7 @@ final class VoteCheck {
     void searchBelow(long next, ChainRpc node, LongFunction<String> behind) throws IOException, InterruptedException {
         for (WatchedKey key : keys()) {
             OlderBlocks older =
-                    searches.computeIfAbsent(key.key(), id -> new OlderBlocks(key, next, shared.nanoTime()));
+                    searches.computeIfAbsent(key.key(), _ -> new OlderBlocks(key, next, shared.nanoTime()));
             if (older.isDue()) {
                 ChainSignatures.Search search = older.search(node);
                 long height = search.highest().map(HeightRoundStep::height).orElse(0L);
@@ -190,7 +190,7 @@ final class VoteCheck {
 
     private void alarm(WatchedKey key, long height) throws IOException, InterruptedException {
         alarms.computeIfAbsent(
-                        key.key(), id -> new CopiedKeyAlarm(key, settings.stopOnForeignSignature(), shared.ledger()))
+                        key.key(), _ -> new CopiedKeyAlarm(key, settings.stopOnForeignSignature(), shared.ledger()))
                 .raise(height);
         // Several nodes may show the same vote.
         if (foreignAt.add(height)) {

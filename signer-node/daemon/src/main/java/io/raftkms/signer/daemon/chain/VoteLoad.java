@@ -34,7 +34,7 @@ public final class VoteLoad {
     public void committed(String chainId, long nanos) {
         long tookMs = TimeUnit.NANOSECONDS.toMillis(nanos);
         long fastest = fastestMs
-                .computeIfAbsent(chainId, id -> new AtomicLong())
+                .computeIfAbsent(chainId, _ -> new AtomicLong())
                 .updateAndGet(before -> Math.min(before + 1, tookMs));
         committed.incrementAndGet();
         if (tookMs - fastest > WAIT_MS) {

@@ -180,7 +180,7 @@ final class WatchedKey {
     }
 
     Optional<Problem> claim() {
-        return claim.filter(warning -> !isPausedForSecondSigner());
+        return claim.filter(_ -> !isPausedForSecondSigner());
     }
 
     /** Whether the mark was lowered between the state that was last remembered and this one. */

@@ -120,16 +120,16 @@ final class Witnesses {
                     node.readAsNewest = 0;
                 }
                 node.look = CompletableFuture.runAsync(() -> node.read(keys, depth, wanted, nanoTime), threads)
-                        .whenComplete((done, defect) -> {
+                        .whenComplete((_, defect) -> {
                             if (defect == null) {
                                 defects.end(node.rpc);
                             } else if (defects.isNew(node.rpc, defect.toString())) {
                                 LOG.error("chain {}: the read of node {} failed", node.rpc.chainId(), node.rpc, defect);
                             }
                         });
-                CompletableFuture<Void> unused = node.look.whenComplete((done, defect) -> ended.countDown());
+                CompletableFuture<Void> unused = node.look.whenComplete((_, _) -> ended.countDown());
             }
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             return;
         }
         if (!ended.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -211,9 +211,9 @@ final class Witnesses {
                     retry.reset();
                 }
                 retry.reset();
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 retry.failed();
-            } catch (InterruptedException closing) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

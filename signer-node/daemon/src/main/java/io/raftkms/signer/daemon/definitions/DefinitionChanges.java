@@ -88,7 +88,7 @@ final class DefinitionChanges {
                         .map(one -> isCurrent(one) ? one : sign(one.change(), signer, trust))
                         .toList();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw unconfirmed(open);
         }

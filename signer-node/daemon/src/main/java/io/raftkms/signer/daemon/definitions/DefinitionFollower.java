@@ -176,7 +176,7 @@ final class DefinitionFollower implements AutoCloseable {
                 }
                 signal.await(RECHECK);
             }
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -226,7 +226,7 @@ final class DefinitionFollower implements AutoCloseable {
         Optional<SignedDefinition> present = accepted.find(name);
         toSignAgain.remove(name);
         if (present.filter(one -> one.bytes().equals(entry.signed())).isPresent()) {
-            trust.distrust(present.get()).ifPresent(why -> toSignAgain.add(name));
+            trust.distrust(present.get()).ifPresent(_ -> toSignAgain.add(name));
             problems.remove(name);
             return Optional.empty();
         }
@@ -237,7 +237,7 @@ final class DefinitionFollower implements AutoCloseable {
                 return Optional.of(offered);
             }
             report(entry, refusal.get(), false);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             report(
                     entry,
                     "its signature is invalid, or it contains a setting that this version of raftkms does not accept",

@@ -127,7 +127,7 @@ final class DefinitionWriter {
         for (CompletableFuture<AppendReply> reply : asked) {
             try {
                 replies.add(reply.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
-            } catch (ExecutionException | TimeoutException lost) {
+            } catch (ExecutionException | TimeoutException _) {
                 replies.add(AppendReply.NOT_TAKEN);
             }
         }

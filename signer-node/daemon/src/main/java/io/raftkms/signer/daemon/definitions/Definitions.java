@@ -73,7 +73,7 @@ public final class Definitions implements PeerService<Command.Define, AppendRepl
     public void awaitCurrent() {
         try {
             follower.awaitCurrent();
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -100,7 +100,7 @@ public final class InvitedHost implements HostKeys {
     private static Optional<GivenKeys> keysIn(byte[] plain) {
         try {
             return Optional.of(PeerCalls.GIVE_KEYS.request().reader().apply(plain));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         } finally {
             Arrays.fill(plain, (byte) 0);

@@ -55,7 +55,7 @@ public final class KeyDeletion {
      * @param next the configuration that a start would read now
      */
     public static KeyDeletion of(String address, Configuration running, Configuration next, SecretFile secrets) {
-        return new KeyDeletion(KeyInventory.read(running, secrets), address, file -> true, false)
+        return new KeyDeletion(KeyInventory.read(running, secrets), address, _ -> true, false)
                 .find(running, next, secrets);
     }
 

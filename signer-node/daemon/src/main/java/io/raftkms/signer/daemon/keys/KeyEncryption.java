@@ -188,7 +188,7 @@ public final class KeyEncryption {
             return writer.lockOf(file.isShare());
         }
         return passphrases.lock(
-                passphraseFile, salts.computeIfAbsent(new Group(passphraseFile, file.isShare()), any -> {
+                passphraseFile, salts.computeIfAbsent(new Group(passphraseFile, file.isShare()), _ -> {
                     byte[] salt = new byte[SALT_BYTES];
                     random.nextBytes(salt);
                     return ByteString.copyFrom(salt);

@@ -41,7 +41,7 @@ public final class KeyEntrance {
 
     public void serve(PeerDispatcher calls) {
         calls.serve(PeerCalls.SEALED_KEYS, this::takeSealed);
-        calls.serve(PeerCalls.SEALING_KEY, (caller, nothing) -> offer());
+        calls.serve(PeerCalls.SEALING_KEY, (_, _) -> offer());
         calls.serve(PeerCalls.GIVE_KEYS, this::takePlain);
         calls.serve(PeerCalls.HELD_KEYS, held);
     }

@@ -79,7 +79,7 @@ public final class KeyFileRemoval {
     static Path real(Path file) {
         try {
             return file.toRealPath();
-        } catch (IOException missing) {
+        } catch (IOException _) {
             return file;
         }
     }

@@ -102,7 +102,7 @@ public final class KeyReceiver {
     /** Answers {@link PeerCalls#GIVE_KEYS}, when the files are durable. */
     public CompletableFuture<TakenKeys> take(MemberId caller, GivenKeys given) {
         return CompletableFuture.supplyAsync(() -> new TakenKeys(store(caller, given.gifts())), blocking)
-                .whenComplete((taken, failure) -> given.gifts().forEach(KeyPayload::wipe));
+                .whenComplete((_, _) -> given.gifts().forEach(KeyPayload::wipe));
     }
 
     /** The threshold of this member's share of a key; empty if it has none. Reads from the disk. */
@@ -279,7 +279,7 @@ public final class KeyReceiver {
     private static KeyShare share(KeyPayload payload) throws KeyFaultException {
         try {
             return payload.toShare();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw mismatch(payload);
         }
     }

@@ -140,7 +140,7 @@ public final class KeySender {
         AskedKeys asked;
         try {
             asked = new AskedKeys(new ArrayList<>(keys), unusedKeys);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new CommandException(MessageCode.USAGE, "a public key is not valid");
         }
         return all(holders().stream().map(one -> describe(one, asked)).toList())
@@ -262,7 +262,7 @@ public final class KeySender {
     public CompletableFuture<KeyPushReport> push(KeyPushRequest request) {
         return CompletableFuture.supplyAsync(() -> deliverAll(request), blocking)
                 .thenCompose(delivered -> delivered)
-                .whenComplete((report, failure) ->
+                .whenComplete((_, _) ->
                         request.deliveries().forEach(one -> one.gifts().forEach(KeyPayload::wipe)));
     }
 
@@ -343,7 +343,7 @@ public final class KeySender {
                     }
                 }
                 outcomes.add(
-                        deliver(delivery, gifts).whenComplete((refusals, failure) -> gifts.forEach(KeyPayload::wipe)));
+                        deliver(delivery, gifts).whenComplete((_, _) -> gifts.forEach(KeyPayload::wipe)));
             }
         }
         return all(outcomes).thenApply(refusals -> {
@@ -371,12 +371,12 @@ public final class KeySender {
         CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
         for (int from = 0; from < gifts.size(); from += GivenKeys.MOST) {
             GivenKeys part = new GivenKeys(gifts.subList(from, Math.min(from + GivenKeys.MOST, gifts.size())));
-            sent = sent.thenCompose(before -> give(receiver.get(), String.valueOf(delivery.fingerprint()), part))
+            sent = sent.thenCompose(_ -> give(receiver.get(), String.valueOf(delivery.fingerprint()), part))
                     .thenAccept(taken -> Objects.requireNonNullElse(taken.refusals(), List.of("it is starting"))
                             .forEach(why -> problems.add(name + " refuses: " + why)));
         }
         return sent.handleAsync(
-                (done, failure) -> {
+                (_, failure) -> {
                     if (failure != null) {
                         problems.add(undelivered(name, failure));
                     } else if (!gifts.isEmpty()) {
@@ -445,7 +445,7 @@ public final class KeySender {
         byte[] message = call.marker().before(body);
         Arrays.fill(body, (byte) 0);
         return member.callStatusOfCertificate(to, fingerprint, message, limit)
-                .whenComplete((reply, failure) -> Arrays.fill(message, (byte) 0))
+                .whenComplete((_, _) -> Arrays.fill(message, (byte) 0))
                 .thenApply(call.reply().reader());
     }
 
@@ -487,6 +487,6 @@ public final class KeySender {
 
     private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
     }
 }

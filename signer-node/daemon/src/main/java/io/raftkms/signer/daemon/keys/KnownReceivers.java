@@ -56,7 +56,7 @@ final class KnownReceivers {
         Set<String> ids = new TreeSet<>();
         try {
             ids.addAll(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
-        } catch (NoSuchFileException first) {
+        } catch (NoSuchFileException _) {
             // The running configuration may have the members that were saved from the log.
             if (ConfigurationFile.read(configuration) instanceof ConfigurationReading.Valid valid) {
                 valid.configuration().cluster().stream()

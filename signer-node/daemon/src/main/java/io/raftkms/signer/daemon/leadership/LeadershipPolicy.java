@@ -268,7 +268,7 @@ final class LeadershipPolicy {
         }
         if (more.elsewhere().isEmpty()) {
             boolean mayWait =
-                    own.failing().keySet().stream().anyMatch(key -> waitsFor(key, own, tenure, other -> true));
+                    own.failing().keySet().stream().anyMatch(key -> waitsFor(key, own, tenure, _ -> true));
             return mayWait ? new Decision.AskWhoSigns() : move;
         }
         boolean helps = more.elsewhere().get().entrySet().stream()

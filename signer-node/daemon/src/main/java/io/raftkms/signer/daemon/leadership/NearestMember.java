@@ -108,7 +108,7 @@ public final class NearestMember {
                 .map(id -> PeerCalls.FACTS
                         .ask(member, id, Nothing.NOTHING, ANSWER)
                         .thenApply(facts -> atSameNode(facts, link, only).map(theirs -> new Rival(id, theirs)))
-                        .exceptionally(unreachable -> Stream.empty()))
+                        .exceptionally(_ -> Stream.empty()))
                 .reduce(
                         CompletableFuture.completedFuture(Stream.empty()),
                         (some, more) -> some.thenCombine(more, Stream::concat))

@@ -120,9 +120,9 @@ public final class TransferAttempts {
             return Optional.of(result.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             LOG.warn("stopping: {}", e.getMessage());
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             LOG.warn("stopping: {} within {} ms", ifLate, LIMIT.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();

@@ -136,7 +136,7 @@ final class AdminSide {
         cluster.calls()
                 .serve(
                         PeerCalls.SURVEYED_FACTS,
-                        (caller, nothing) -> view.factsAfter(cluster.shares().survey()));
+                        (_, _) -> view.factsAfter(cluster.shares().survey()));
         ShownPositions shown =
                 new ShownPositions(member, cluster.settings().dataDirectory(), links.blocking(), startup.clock());
         cluster.calls().serve(PeerCalls.SHOWN_POSITION, shown);

@@ -316,7 +316,7 @@ final class ChainLoader {
                 return new DefinedKey(
                         id,
                         kept,
-                        kept.map(key -> ProblemKind.CHAIN_NOT_LOADED.seen(
+                        kept.map(_ -> ProblemKind.CHAIN_NOT_LOADED.seen(
                                         "the key is only in memory and will be lost on restart"))
                                 .or(() -> withOtherType(id.publicKey())));
             } catch (KeyFaultException e) {
@@ -442,7 +442,7 @@ final class ChainLoader {
         try {
             BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
             return Arrays.asList(file, seen.fileKey(), seen.lastModifiedTime(), seen.size());
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new KeyFaultException(MessageCode.KEY_MISSING, file + " cannot be read");
         }
     }

@@ -209,7 +209,7 @@ final class ChainUpdates implements AutoCloseable {
             links.end(gone).get(LINKS_END_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("a link did not close in time: {}", PlainCause.of(e));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -105,7 +105,7 @@ final class ClockWatch {
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(BOOT_CHECK_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw why;
             }
@@ -116,7 +116,7 @@ final class ClockWatch {
         try {
             return Optional.of(
                     PemFiles.certificates(certificate).get(0).getNotBefore().toInstant());
-        } catch (MemberFaultException unusable) {
+        } catch (MemberFaultException _) {
             return Optional.empty(); // the start itself says why
         }
     }
@@ -138,7 +138,7 @@ final class ClockWatch {
     private void ask(MemberId other) {
         long askedNanos = nanoTime.getAsLong();
         long askedMillis = clock.millis();
-        PeerCalls.askFacts(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, unreachable) -> {
+        PeerCalls.askFacts(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, _) -> {
             long roundTrip = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - askedNanos);
             // A late answer shows that this process was stalled.
             if (theirs == null || roundTrip > ANSWER.toMillis()) {

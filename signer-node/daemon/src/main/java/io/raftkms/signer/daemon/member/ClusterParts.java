@@ -66,7 +66,7 @@ record ClusterParts(
         DefinitionSignal signal = new DefinitionSignal(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
         AppliedIndex applied = new AppliedIndex(signal);
 
-        RelayGrants grants = new RelayGrants(name -> Optional.empty(), saved);
+        RelayGrants grants = new RelayGrants(_ -> Optional.empty(), saved);
         PeerCallHandler peers = new PeerCallHandler(grants::isAdmitted);
         FailStop failStop = new RemovalMark(data).watch(startup.failStop());
         RatisClusterMember member =
@@ -110,7 +110,7 @@ record ClusterParts(
     }
 
     void auditStatements(KeyId key, List<Statement> statements) {
-        audit.filter(any -> !statements.isEmpty()).ifPresent(log -> log.statements(key, statements));
+        audit.filter(_ -> !statements.isEmpty()).ifPresent(log -> log.statements(key, statements));
     }
 
     /** Writes to the audit that another member has passed on an operator's command. */

@@ -72,7 +72,7 @@ final class CurrentChains {
                         ? readIndex(leader, Nothing.NOTHING)
                         : PeerCalls.READ_INDEX.ask(member, leader, Nothing.NOTHING, CALL))
                 .map(asked -> asked.orTimeout(CALL.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(unanswered -> null)
+                        .exceptionally(_ -> null)
                         .join())
                 .map(ReadIndex::readIndex);
     }

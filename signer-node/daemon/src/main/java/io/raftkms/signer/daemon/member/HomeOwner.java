@@ -49,7 +49,7 @@ final class HomeOwner implements AutoCloseable {
     private static String owner(Path home) {
         try {
             return Files.getOwner(home).getName();
-        } catch (IOException | UnsupportedOperationException unknown) {
+        } catch (IOException | UnsupportedOperationException _) {
             return ROOT;
         }
     }

@@ -126,7 +126,7 @@ final class MemberGauges {
         metrics.chains(() -> keys.get().stream().map(KeyId::chainId).toList());
         Map<MetricFamily, ToLongFunction<KeyState>> ofKey = Map.of(
                 MetricFamily.KEY_ENROLLED,
-                state -> 1,
+                _ -> 1,
                 MetricFamily.KEY_PAUSED,
                 state -> state.pause().isPresent() ? 1 : 0,
                 MetricFamily.KEY_SECOND_SIGNER,
@@ -184,7 +184,7 @@ final class MemberGauges {
                 readings -> status.get().chains().forEach(chain -> readings.add(1, chain.chainId(), chain.state())));
         Map<MetricFamily, ToLongBiFunction<Assessment, ChainStatus>> ofChain = Map.of(
                 MetricFamily.CHAIN_RPC_FAILING, (cluster, chain) -> cluster.rpcFails(chain.chainId()) ? 1 : 0,
-                MetricFamily.CHAIN_WAITING, (cluster, chain) -> chain.waits() ? 1 : 0,
+                MetricFamily.CHAIN_WAITING, (_, chain) -> chain.waits() ? 1 : 0,
                 MetricFamily.STANDBY_NODES_UNFIT, (cluster, chain) -> cluster.unfitStandbys(chain.chainId()));
         ofChain.forEach((family, value) -> metrics.gauges(family, readings -> {
             Assessment cluster = status.get().assessment();
@@ -325,7 +325,7 @@ final class MemberGauges {
                 MetricFamily.DISK_AT_FLOOR.series(),
                 () -> Optional.ofNullable(space.get())
                         .filter(disk -> disk.state().equals(MemberFacts.Disk.FLOOR))
-                        .map(full -> 1)
+                        .map(_ -> 1)
                         .orElse(0));
     }
 

@@ -79,7 +79,7 @@ final class PeerCallHandler implements PeerHandler {
         calls.serve(PeerCalls.FACTS, whenServed(there -> there.view().facts()));
         calls.serve(
                 PeerCalls.SELECTED_FACTS,
-                (caller, selection) -> served.thenApply(there -> there.view().facts(selection)));
+                (_, selection) -> served.thenApply(there -> there.view().facts(selection)));
         calls.serve(PeerCalls.ANSWERS, whenServed(there -> there.answers().ownLatest()));
         calls.serve(PeerCalls.MINUTES, whenServed(there -> there.answers().ownMinutes()));
         dispatcher.complete(calls);
@@ -87,7 +87,7 @@ final class PeerCallHandler implements PeerHandler {
     }
 
     private <R> PeerService<Nothing, R> whenServed(Function<Served, R> report) {
-        return (caller, nothing) -> served.thenApply(report);
+        return (_, _) -> served.thenApply(report);
     }
 
     @Override

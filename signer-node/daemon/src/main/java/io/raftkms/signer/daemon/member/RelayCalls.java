@@ -139,7 +139,7 @@ final class RelayCalls {
         FromRelay said;
         try {
             said = FromRelay.read(report, allowed);
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException _) {
             return ToRelay.refusing(self, "the relay's report cannot be read");
         }
         Optional<String> belowFloor = UpgradeFloor.check("relay " + relay.name(), said.version());

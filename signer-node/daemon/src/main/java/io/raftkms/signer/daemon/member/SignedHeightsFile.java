@@ -73,7 +73,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
         try {
             return Optional.of(Files.getAttribute(identity, "unix:ino") + " "
                     + Files.getLastModifiedTime(identity).to(TimeUnit.MICROSECONDS));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -92,7 +92,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
     private static Optional<SignedHeights> read(Path home) {
         try {
             return Optional.of(SignedHeights.in(home));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -111,7 +111,7 @@ record SigningParts(
         SuspectRequests suspects = new SuspectRequests(System::nanoTime);
         Release release = new Release(keys::find, signedHeights, metrics::refused);
         DeclaredNodes declared = declaredNodes(keys);
-        Contradictions contradictions = new Contradictions(declared, (chain, link, at) -> {
+        Contradictions contradictions = new Contradictions(declared, (chain, _, _) -> {
             metrics.contradicted(chain);
             suspects.contradicted(chain);
         });

@@ -107,10 +107,10 @@ final class StoredKeyCommands {
         VerifiedKey key = form.inUse();
         Optional<String> fault = form.isShare()
                 ? key.selfTest(TEST)
-                        .thenApply(report -> key.trouble(Duration.ZERO))
+                        .thenApply(_ -> key.trouble(Duration.ZERO))
                         .join()
                 : key.signTestMessage(TEST)
-                        .handle((signed, failure) ->
+                        .handle((_, failure) ->
                                 Optional.ofNullable(failure).map(PlainCause::of))
                         .join();
         if (fault.isPresent()) {
@@ -183,7 +183,7 @@ final class StoredKeyCommands {
     /** A member that never had the key of a former chain can delete it too, so that no push brings it. */
     private Optional<ConsensusPublicKey> formerKey(String address) {
         return Stream.concat(
-                        definedKeys(chain -> true),
+                        definedKeys(_ -> true),
                         cluster.member().ledger().keys().stream().map(KeyState::key))
                 .filter(id -> isOf(id, address))
                 .map(KeyId::publicKey)

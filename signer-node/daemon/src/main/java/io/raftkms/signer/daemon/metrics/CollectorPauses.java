@@ -16,7 +16,7 @@ public final class CollectorPauses implements AutoCloseable {
     private List<NotificationEmitter> collectors = pausingCollectors();
 
     public CollectorPauses(MetricRegistry registry) {
-        listener = (notification, handback) -> {
+        listener = (notification, _) -> {
             if (notification.getUserData() instanceof CompositeData event
                     && event.get("gcInfo") instanceof CompositeData collection
                     && collection.get("duration") instanceof Long millis) {

@@ -110,7 +110,7 @@ public final class MetricRegistry {
                 number(metric).ifPresent(value -> readings.add(value, series.labelValues()));
             }
         });
-        changing.getOrDefault(family, none -> {}).accept((value, labels) -> {
+        changing.getOrDefault(family, _ -> {}).accept((value, labels) -> {
             if (!isOfRemovedChain(family, Arrays.asList(labels))) {
                 readings.add(value, labels);
             }
@@ -145,7 +145,7 @@ public final class MetricRegistry {
 
     /** The counter of a series. It is shown from the first call on, at first as 0. */
     public Counter counter(Series series) {
-        return (Counter) families.get(series.family()).computeIfAbsent(series, absent -> new Counter());
+        return (Counter) families.get(series.family()).computeIfAbsent(series, _ -> new Counter());
     }
 
     /** The series of a family that have been added one by one. */
@@ -155,7 +155,7 @@ public final class MetricRegistry {
 
     /** Adds a time to a summary. */
     void time(Series series, Duration took) {
-        Times times = (Times) families.get(series.family()).computeIfAbsent(series, absent -> new Times());
+        Times times = (Times) families.get(series.family()).computeIfAbsent(series, _ -> new Times());
         times.latest.update(took.toNanos());
         times.sumNanos.add(took.toNanos());
     }

@@ -111,7 +111,7 @@ public final class SignerMetrics implements LinkEvents {
                                         Function.identity(),
                                         result -> registry.counter(MetricFamily.GUESSES.series(chain, word(result)))
                                                 .getCount())),
-                        (one, same) -> one,
+                        (one, _) -> one,
                         TreeMap::new));
     }
 

@@ -112,7 +112,7 @@ final class ChainPace {
     /** Counts for the proposer of {@code next} whether it has included the validator's vote for {@code block}. */
     void proposed(ReadBlock block, ReadBlock next) {
         if (block.mark().hasVote()) {
-            leftOut.computeIfPresent(next.proposer(), (proposer, count) -> count > 1 ? count / 2 : null);
+            leftOut.computeIfPresent(next.proposer(), (_, count) -> count > 1 ? count / 2 : null);
         } else if (block.mark() == BlockMark.MISSED && next.mark().hasVote() && leftOut.size() < MOST_PROPOSERS) {
             leftOut.merge(next.proposer(), 1, Integer::sum);
         }

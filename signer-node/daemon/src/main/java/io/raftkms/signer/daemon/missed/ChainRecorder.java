@@ -264,7 +264,7 @@ final class ChainRecorder {
                 goBackTo(first);
             }
             searched = true;
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             retry.failed();
             searched = retry.failures() >= READ_ATTEMPTS;
         }
@@ -282,7 +282,7 @@ final class ChainRecorder {
             for (long height : heights.subList(Math.max(0, heights.size() - VOTES_AFTER), heights.size())) {
                 earlier.addLast(sources.read(height));
             }
-        } catch (IOException pruned) {
+        } catch (IOException _) {
             // The votes after the outage will show the timing.
         }
     }
@@ -300,7 +300,7 @@ final class ChainRecorder {
                 }
                 try {
                     block = sources.read(next);
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     skipIfHopeless();
                     return;
                 }

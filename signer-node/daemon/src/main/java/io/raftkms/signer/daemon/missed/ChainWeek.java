@@ -215,7 +215,7 @@ final class ChainWeek {
         try {
             return Optional.ofNullable(miss.time())
                     .map(time -> Instant.parse(time).toEpochMilli());
-        } catch (DateTimeException | ArithmeticException damaged) {
+        } catch (DateTimeException | ArithmeticException _) {
             return Optional.empty();
         }
     }

@@ -143,7 +143,7 @@ final class Incidents {
                     && (listed.size() < MOST || group.hits.stream().anyMatch(Hit::ongoing))) {
                 listed.add(group);
             } else {
-                rest.computeIfAbsent(group.day(), day -> new ArrayList<>()).add(group);
+                rest.computeIfAbsent(group.day(), _ -> new ArrayList<>()).add(group);
             }
         }
         List<WeekReport.Incident> rows = new ArrayList<>();

@@ -27,7 +27,7 @@ public final class JournalCopies {
     public JournalCopies(ClusterMember member, MemberObserver observer, PeerDispatcher calls) {
         this.member = member;
         this.observer = observer;
-        calls.serve(PeerCalls.JOURNAL, (caller, page) -> CompletableFuture.completedFuture(observer.receive(page)));
+        calls.serve(PeerCalls.JOURNAL, (_, page) -> CompletableFuture.completedFuture(observer.receive(page)));
     }
 
     /** Called by one thread. Returns at once. */
@@ -53,7 +53,7 @@ public final class JournalCopies {
                     PeerCalls.JOURNAL
                             .ask(member, other, page, ANSWER)
                             .thenApply(taken -> taken ? from.delivered(page) : from.failed())
-                            .exceptionally(failure -> from.failed()));
+                            .exceptionally(_ -> from.failed()));
         }
     }
 }

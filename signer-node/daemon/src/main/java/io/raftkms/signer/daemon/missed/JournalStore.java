@@ -59,7 +59,7 @@ final class JournalStore {
                 }));
         for (Delay delay : page.delays()) {
             Deque<Delay> kept = delay.chainId().isEmpty()
-                    ? ofProcesses.computeIfAbsent(delay.by(), by -> new ArrayDeque<>())
+                    ? ofProcesses.computeIfAbsent(delay.by(), _ -> new ArrayDeque<>())
                     : chain(delay.chainId()).delays();
             keep(kept, delay.shifted(shift), DELAYS);
         }
@@ -76,7 +76,7 @@ final class JournalStore {
 
     private Chain chain(String id) {
         return chains.computeIfAbsent(
-                id, added -> new Chain(new LinkedHashMap<>(), new ArrayDeque<>(), new Timeline()));
+                id, _ -> new Chain(new LinkedHashMap<>(), new ArrayDeque<>(), new Timeline()));
     }
 
     private static <T> void keep(Deque<T> kept, T newest, int most) {

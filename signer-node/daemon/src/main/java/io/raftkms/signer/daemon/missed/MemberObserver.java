@@ -137,7 +137,7 @@ public final class MemberObserver {
         store.retain(chains);
         links.keySet().retainAll(chains);
         for (String chain : chains) {
-            Timeline line = links.computeIfAbsent(chain, id -> new Timeline());
+            Timeline line = links.computeIfAbsent(chain, _ -> new Timeline());
             Optional<Way> best = bestInUse(ways.getOrDefault(chain, List.of()));
             long silentSince = Math.max(
                     attentiveSinceMs, sampledMs - best.map(Way::heardMs).orElse(0L));

@@ -103,7 +103,7 @@ final class MissJudge {
         if (inTakeover) {
             MissFinding takeover = MissFinding.of(MissReason.TAKEOVER);
             lostProposal(block, before).ifPresent(lost -> misses.add(lost.miss(Miss.PROPOSAL, takeover)));
-            block.absent().ifPresent(key -> misses.add(vote(block).miss(Miss.BLOCK, takeover)));
+            block.absent().ifPresent(_ -> misses.add(vote(block).miss(Miss.BLOCK, takeover)));
             fault = Optional.empty();
             return misses;
         }
@@ -128,7 +128,7 @@ final class MissJudge {
                 : vote.whyFailed()
                         .or(() -> next.filter(one ->
                                         one.absent().isPresent() && vote(one).hasNodeStopped())
-                                .map(stopped -> MissFinding.of(MissReason.SIGNATURE_UNUSED)))
+                                .map(_ -> MissFinding.of(MissReason.SIGNATURE_UNUSED)))
                         .or(() -> inARow ? vote.unusualWait() : Optional.empty())
                         .orElse(notIncluded);
         misses.add(vote.miss(Miss.BLOCK, found));
@@ -324,7 +324,7 @@ final class MissJudge {
                             MissReason.NO_LEADER))
                     // A relay needs a moment to find members that were away.
                     .or(() -> link(ObservedState.RELAY_SILENT, MissReason.RELAY_SILENT)
-                            .filter(silent -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
+                            .filter(_ -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
                             .map(silent -> silent.in(node.relayAt(window.toMs()).orElse(null))));
         }
 
@@ -459,7 +459,7 @@ final class MissJudge {
                 link.filter(Condition::relayed)
                         .map(one -> one.state() != ObservedState.RELAY_SILENT)
                         .orElse(null),
-                evidence.leaderAt(ms).map(state -> !evidence.isLeaderless(ms)).orElse(null),
+                evidence.leaderAt(ms).map(_ -> !evidence.isLeaderless(ms)).orElse(null),
                 requests);
     }
 

@@ -116,7 +116,7 @@ public final class MissedBlocks {
         week.serve(calls);
         calls.serve(
                 PeerCalls.OBSERVATIONS,
-                (caller, question) -> CompletableFuture.supplyAsync(() -> observer.answer(question), threads));
+                (_, question) -> CompletableFuture.supplyAsync(() -> observer.answer(question), threads));
         return () -> {
             disk.shutdown();
             disk.awaitTermination(1, TimeUnit.SECONDS);
@@ -163,7 +163,7 @@ public final class MissedBlocks {
     /** A former leader will never store these blocks, so its successor must not take them for the end of the record. */
     private BlockRecord recent(String chainId) {
         return Optional.ofNullable(recorders.get(chainId))
-                .filter(any -> member.leadership().ready())
+                .filter(_ -> member.leadership().ready())
                 .map(ChainRecorder::recent)
                 .orElse(BlockRecord.EMPTY);
     }
@@ -285,7 +285,7 @@ public final class MissedBlocks {
                         long askedMs = nowMs();
                         return PeerCalls.OBSERVATIONS
                                 .ask(member, other, question, OBSERVE)
-                                .handle((told, failure) ->
+                                .handle((told, _) ->
                                         told == null ? Observations.NONE : told.at((askedMs + nowMs()) / 2));
                     })
                     .toList();

@@ -57,7 +57,7 @@ final class NodeWaits {
         this.requests = all.stream()
                 .filter(one -> leading.stream().allMatch(first -> isSameNode(first, one)))
                 .toList();
-        this.name = leading.filter(first -> requests.size() < all.size())
+        this.name = leading.filter(_ -> requests.size() < all.size())
                 .map(first -> "node " + (first.node() == null ? first.link() : first.node() + " at " + first.by()))
                 .orElse(null);
     }
@@ -125,7 +125,7 @@ final class NodeWaits {
     Optional<String> relayAt(long ms) {
         return requests.stream()
                 .filter(one -> one.node() != null && one.arrivedMs() <= ms)
-                .reduce((first, next) -> next)
+                .reduce((_, next) -> next)
                 .map(Asked::by);
     }
 
@@ -144,7 +144,7 @@ final class NodeWaits {
                         .flatMap(part -> slow(part, time).stream())
                         .findFirst())
                 .or(() -> Optional.of(MissFinding.of(MissReason.NO_LEADER))
-                        .filter(found -> time.shows(evidence::isLeaderless)))
+                        .filter(_ -> time.shows(evidence::isLeaderless)))
                 .orElse(MissFinding.of(MissReason.SLOW)
                         .in(
                                 evidence.wasFollowing(held.by(), time.fromMs())
@@ -166,7 +166,7 @@ final class NodeWaits {
         Optional<Asked> taken = evidence.inCluster(request);
         Optional<String> usual = requests.stream()
                 .filter(one -> one.code() == null && one.arrivedMs() < request.arrivedMs())
-                .reduce((first, next) -> next)
+                .reduce((_, next) -> next)
                 .flatMap(evidence::inCluster)
                 .map(Asked::by);
         Optional<MissFinding> stalled = stall(request.by(), time).or(() -> stall(usual.orElse(null), time));

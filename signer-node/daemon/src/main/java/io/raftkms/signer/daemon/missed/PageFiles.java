@@ -134,7 +134,7 @@ public final class PageFiles {
             byte[] bytes;
             try (InputStream in = Files.newInputStream(file(day, chainId))) {
                 bytes = in.readNBytes((int) MOST_BYTES);
-            } catch (NoSuchFileException nothingOnThatDay) {
+            } catch (NoSuchFileException _) {
                 continue;
             }
             int end = bytes.length;
@@ -158,7 +158,7 @@ public final class PageFiles {
      * @param read how many bytes of each file the reader has had; this call updates it
      */
     void readNew(String chainId, Map<Path, Long> read, Consumer<List<BlockPage>> reader) throws IOException {
-        List<Path> files = files(chainId, day -> true);
+        List<Path> files = files(chainId, _ -> true);
         read.keySet().retainAll(files);
         for (Path file : files) {
             read.put(file, readFrom(file, read.getOrDefault(file, 0L), chainId, reader));
@@ -196,7 +196,7 @@ public final class PageFiles {
                     .anyMatch(gap -> gap.touches(
                             ms - Duration.ofHours(12).toMillis(),
                             ms + Duration.ofHours(25).toMillis()));
-        } catch (DateTimeException noDate) {
+        } catch (DateTimeException _) {
             return false;
         }
     }
@@ -262,7 +262,7 @@ public final class PageFiles {
                     line.substring(marks + MARKS.length(), time),
                     Long.parseLong(line, time + TIME.length(), line.length() - NO_MISSES.length(), 10),
                     List.of()));
-        } catch (IllegalArgumentException otherForm) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -271,7 +271,7 @@ public final class PageFiles {
     private static Optional<BlockPage> parse(byte[] line) {
         try {
             return Optional.ofNullable(AdminJson.read(line, BlockPage.class));
-        } catch (IllegalArgumentException damaged) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -135,7 +135,7 @@ public final class RequestJournal {
 
     private void follow(String chainId, Asked asked, CompletableFuture<SignatureResult> result) {
         open.put(asked.id(), Map.entry(chainId, asked));
-        CompletableFuture<SignatureResult> unused = result.whenComplete((answer, defect) -> {
+        CompletableFuture<SignatureResult> unused = result.whenComplete((answer, _) -> {
             open.remove(asked.id());
             add(chainId, asked.until(nowMs(), code(answer), answer instanceof SignatureResult.Refused));
         });
@@ -183,7 +183,7 @@ public final class RequestJournal {
             if (entry == null || entry.number() < next) {
                 break;
             } else if (entry.fact() instanceof Asked asked) {
-                requests.computeIfAbsent(entry.chainId(), id -> new ArrayList<>())
+                requests.computeIfAbsent(entry.chainId(), _ -> new ArrayList<>())
                         .add(asked);
             } else {
                 delays.add((Delay) entry.fact());

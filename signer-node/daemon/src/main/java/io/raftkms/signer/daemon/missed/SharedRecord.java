@@ -59,11 +59,11 @@ final class SharedRecord {
     }
 
     void serve(PeerDispatcher calls) {
-        calls.serve(PeerCalls.STORE_PAGE, (caller, page) -> keep(page));
-        calls.serve(PeerCalls.DRAFT_PAGE, (caller, page) -> keepDraft(page));
+        calls.serve(PeerCalls.STORE_PAGE, (_, page) -> keep(page));
+        calls.serve(PeerCalls.DRAFT_PAGE, (_, page) -> keepDraft(page));
         calls.serve(
                 PeerCalls.PAGES,
-                (caller, question) -> CompletableFuture.supplyAsync(() -> own(question, REPLY_BYTES), disk));
+                (_, question) -> CompletableFuture.supplyAsync(() -> own(question, REPLY_BYTES), disk));
     }
 
     /** Returns at once. */
@@ -175,7 +175,7 @@ final class SharedRecord {
     private CompletableFuture<Optional<List<BlockPage>>> ask(MemberId other, PeerCalls.AskedPages question) {
         return PeerCalls.PAGES
                 .ask(member, other, question, ANSWER)
-                .handle((reply, failure) -> Optional.ofNullable(reply).map(PeerCalls.Pages::pages));
+                .handle((reply, _) -> Optional.ofNullable(reply).map(PeerCalls.Pages::pages));
     }
 
     private PeerCalls.Pages own(PeerCalls.AskedPages question, long mostBytes) {
@@ -198,7 +198,7 @@ final class SharedRecord {
                 files.read(question.chainId(), reader);
             }
             return new PeerCalls.Pages(found);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return new PeerCalls.Pages(null);
         }
     }

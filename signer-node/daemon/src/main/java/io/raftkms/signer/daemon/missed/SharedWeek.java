@@ -111,7 +111,7 @@ final class SharedWeek {
                 new ThreadPoolExecutor.DiscardPolicy());
         calls.serve(
                 PeerCalls.STRETCHES,
-                (caller, question) -> CompletableFuture.supplyAsync(() -> answer(question), thread));
+                (_, question) -> CompletableFuture.supplyAsync(() -> answer(question), thread));
     }
 
     /** @param silent the names of members that are not worth waiting for */
@@ -143,11 +143,11 @@ final class SharedWeek {
 
     /** Returns whether this member's files could be read. */
     synchronized boolean readOwn(String chainId, long sinceMs) {
-        Known chain = known.computeIfAbsent(chainId, id -> new Known());
+        Known chain = known.computeIfAbsent(chainId, _ -> new Known());
         try {
             files.readNew(chainId, chain.read, chain.week::add);
             return true;
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return false;
         } finally {
             chain.week.forgetBefore(sinceMs);
@@ -162,7 +162,7 @@ final class SharedWeek {
         while (progress && !waiting.isEmpty() && !isOver(began, FILLING)) {
             PeerCalls.Stretches reply = PeerCalls.STRETCHES
                     .ask(member, other, question(waiting, other, sinceMs), ANSWER)
-                    .exceptionally(failure -> new PeerCalls.Stretches(List.of()))
+                    .exceptionally(_ -> new PeerCalls.Stretches(List.of()))
                     .join();
             if (reply == null || reply.filled() == null) {
                 return false;
@@ -206,7 +206,7 @@ final class SharedWeek {
             ChainWeek found = new ChainWeek(List.of());
             try {
                 files.readGaps(chain.getKey(), gaps, read -> found.add(read, gaps));
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 continue;
             }
             List<Stretch> all = found.stretches();

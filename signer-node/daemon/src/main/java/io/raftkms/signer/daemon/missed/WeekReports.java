@@ -80,7 +80,7 @@ final class WeekReports {
         if (latest == null || (latest.isDone() && nanoTime.getAsLong() - madeNanos > REUSED.toNanos())) {
             latest = status.get()
                     .thenApplyAsync(now -> make(now.chains(), silent(now)), threads)
-                    .whenComplete((report, failure) -> madeNanos = nanoTime.getAsLong());
+                    .whenComplete((_, _) -> madeNanos = nanoTime.getAsLong());
         }
         return latest;
     }

@@ -88,7 +88,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     private Function<JournalCursor, FromRelay> report;
     private Consumer<List<RelayChain>> chainsChanged;
-    private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
+    private Consumer<Set<SocketAddressText>> askingChanged = _ -> {};
 
     private Set<SocketAddressText> asking = Set.of();
     private volatile List<RelayChain> chains = List.of();
@@ -221,7 +221,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
         contact.channel
                 .status(own, firstOutcome.isDone() && !contact.busy ? ANSWER : SLOW_ANSWER)
-                .whenComplete((reply, failure) -> contact.journal = failure == null && told.journal() != null
+                .whenComplete((_, failure) -> contact.journal = failure == null && told.journal() != null
                         ? contact.journal.delivered(told.journal())
                         : contact.journal.failed())
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))

@@ -59,7 +59,7 @@ final class LinkKeys {
     /** The results of {@link #fitting} since the last change. Votes wait for the lock, so it must be held briefly. */
     private final Map<ValidatorSettings, List<RelayKey>> fitted = new IdentityHashMap<>();
 
-    private Consumer<Map<String, Network>> networksChanged = all -> {};
+    private Consumer<Map<String, Network>> networksChanged = _ -> {};
 
     /** The networks that the links have by now. */
     private volatile Map<String, Network> linked;
@@ -118,7 +118,7 @@ final class LinkKeys {
         Optional<ConsensusPublicKey> known = Optional.ofNullable(keys.get(link)).or(() -> before);
         boolean fits =
                 networks.getOrDefault(chainId, Network.stock()).equals(linked.getOrDefault(chainId, Network.stock()));
-        return known.filter(key -> fits);
+        return known.filter(_ -> fits);
     }
 
     Optional<Reason> whyKeyDoesNotSign(ValidatorSettings validator) {
@@ -137,7 +137,7 @@ final class LinkKeys {
     }
 
     void forgetRecalled() {
-        if (recalled.forget(any -> true)) {
+        if (recalled.forget(_ -> true)) {
             keysChanged.run();
         }
     }

@@ -181,7 +181,7 @@ final class MemberContact implements RelayTarget {
                 : trouble.diagnosis().map(ConnectionDiagnosis::stage);
         return new RelayState.Member(
                 address.toString(),
-                member.filter(any -> answers()).map(MemberId::name).orElse(null),
+                member.filter(_ -> answers()).map(MemberId::name).orElse(null),
                 stage.map(ConnectionStage::name).orElse(null),
                 trouble.exists() ? trouble.problem().cause() : null,
                 trouble.diagnosis().map(advice).orElse(null));

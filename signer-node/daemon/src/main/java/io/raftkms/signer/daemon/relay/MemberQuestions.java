@@ -135,7 +135,7 @@ final class MemberQuestions implements AutoCloseable {
                                     asked.id(),
                                     failure == null ? new IOException(AnswerLease.FULL) : why(failure)))
                     .thenCompose(answer -> channel.status(answer, ANSWER))
-                    .whenComplete((nothing, lost) -> room.close());
+                    .whenComplete((_, _) -> room.close());
         }
 
         private IOException why(Throwable failure) {

@@ -85,7 +85,7 @@ final class NodeReads {
         }
         CompletableFuture<Void> waited =
                 new CompletableFuture<Void>().completeOnTimeout(null, learning.toNanos(), TimeUnit.NANOSECONDS);
-        return waited.applyToEither(now.replaced(), nothing -> known)
+        return waited.applyToEither(now.replaced(), _ -> known)
                 .thenComposeAsync(then -> answer(asked, then), executor);
     }
 
@@ -101,7 +101,7 @@ final class NodeReads {
         if (!reads.tryAcquire()) {
             return refused("the node has not answered the earlier queries yet");
         }
-        return read.apply(asked).whenComplete((reply, failure) -> reads.release());
+        return read.apply(asked).whenComplete((_, _) -> reads.release());
     }
 
     private static CompletableFuture<RpcReply> refused(String why) {

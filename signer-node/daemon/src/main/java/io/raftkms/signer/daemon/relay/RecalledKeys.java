@@ -41,7 +41,7 @@ final class RecalledKeys {
                     .filter(chain -> chain.id().equals(key.chainId()))
                     .anyMatch(chain ->
                             chain.nextKey() != null || !chain.publicKey().equals(key.publicKey()));
-            Network.named(key.network()).filter(known -> !outdated).ifPresent(network -> {
+            Network.named(key.network()).filter(_ -> !outdated).ifPresent(network -> {
                 keys.put(new LinkId(key.chainId(), key.node()), ConsensusPublicKey.ofHex(key.publicKey()));
                 networks.put(key.chainId(), network);
             });

@@ -109,7 +109,7 @@ final class RelayAdmin implements AutoCloseable {
     private static String hostName() {
         try {
             return Files.readString(HOST_NAME).strip();
-        } catch (IOException notLinux) {
+        } catch (IOException _) {
             return "localhost";
         }
     }
@@ -121,7 +121,7 @@ final class RelayAdmin implements AutoCloseable {
         vertx.ifPresent(open -> open.close()
                 .toCompletionStage()
                 .toCompletableFuture()
-                .exceptionally(failure -> null)
+                .exceptionally(_ -> null)
                 .completeOnTimeout(null, 2, TimeUnit.SECONDS)
                 .join());
     }

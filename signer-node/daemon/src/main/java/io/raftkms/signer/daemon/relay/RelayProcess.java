@@ -174,7 +174,7 @@ public final class RelayProcess implements AutoCloseable {
         RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
         relay.waiting = true;
         // Dial only after a member has answered: older nodes lose 3 s on each dead connection in their queue.
-        relay.recalled.forget(any -> true);
+        relay.recalled.forget(_ -> true);
         relay.admin.choosePort(OptionalInt.of(inheritedPort));
         relay.admin.rehearse();
         RelayRehearsal.run(relay.timer, random);
@@ -213,7 +213,7 @@ public final class RelayProcess implements AutoCloseable {
                 timer,
                 System::nanoTime);
         // One member can tell a relay who the voters are, so the list would add nothing to the certificates.
-        trust = new TrustExchange("relay-trust", tls.trust(), members::askForTrust, anyMember -> true);
+        trust = new TrustExchange("relay-trust", tls.trust(), members::askForTrust, _ -> true);
         journal = RequestJournal.ofRelay(tls.identity().name(), System::nanoTime);
         PeriodicCheck.start(timer, RequestJournal.TICK, "the journal of requests", journal::tick);
         links = new ValidatorLinks(
@@ -229,8 +229,8 @@ public final class RelayProcess implements AutoCloseable {
                                 new OwnContradictions(new Contradictions(DeclaredNodes.NONE, this::contradicted))),
                         clock,
                         HostNames.ofTheSystem()::addresses,
-                        chain -> true,
-                        chain -> false),
+                        _ -> true,
+                        _ -> false),
                 random,
                 new Silence());
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));

@@ -75,7 +75,7 @@ record Supervision(
                     OwnProgram.lineage(),
                     OwnProgram.controlGroup(),
                     namespace.equals(INITIAL_NAMESPACE));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return new Supervision(System.getenv(), OwnProgram.lineage(), "", false);
         }
     }

@@ -100,7 +100,7 @@ final class PendingRotation {
         while (set.height() == reached) {
             try {
                 return chain.nextValidators(reached + 1);
-            } catch (IOException notYet) {
+            } catch (IOException _) {
                 if (nanoTime.getAsLong() - deadline >= 0) {
                     break;
                 }

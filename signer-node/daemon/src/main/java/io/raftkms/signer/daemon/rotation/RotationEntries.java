@@ -86,7 +86,7 @@ public final class RotationEntries implements PeerService<Command.Rotate, Append
     private AppendReply send(Command.Rotate command, Duration limit) throws InterruptedException {
         try {
             return append.ask(command, limit).get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException lost) {
+        } catch (ExecutionException | TimeoutException _) {
             return AppendReply.NOT_TAKEN;
         }
     }

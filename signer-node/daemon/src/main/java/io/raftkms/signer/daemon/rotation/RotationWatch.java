@@ -259,7 +259,7 @@ public final class RotationWatch {
                 try {
                     task.run();
                     failures.end(step);
-                } catch (InterruptedException closing) {
+                } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException e) {
                     if (failures.isNew(step, PlainCause.of(e))) {
@@ -272,7 +272,7 @@ public final class RotationWatch {
                     always.run();
                 }
             });
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             always.run();
         }
     }

@@ -70,13 +70,13 @@ public final class AnswersView {
                         : ask(id, question, complete, silent))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
     }
 
     private <T> CompletableFuture<ReceivedAnswers<T>> ask(
             MemberId id, PeerCall<Nothing, T> question, Predicate<T> complete, Function<String, T> silent) {
         return question.ask(member, id, Nothing.NOTHING, PEER_ANSWER)
-                .handle((told, failure) -> new ReceivedAnswers<>(
+                .handle((told, _) -> new ReceivedAnswers<>(
                         told == null || !complete.test(told) ? silent.apply(id.name()) : told, System.nanoTime()));
     }
 

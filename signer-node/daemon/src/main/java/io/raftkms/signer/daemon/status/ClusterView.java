@@ -201,7 +201,7 @@ public final class ClusterView {
     public CompletableFuture<MemberFacts> factsAfter(CompletableFuture<?> survey) {
         return CompletableFuture.allOf(survey)
                 .completeOnTimeout(null, PEER_ANSWER.toNanos(), TimeUnit.NANOSECONDS)
-                .thenApplyAsync(ended -> facts());
+                .thenApplyAsync(_ -> facts());
     }
 
     private CompletableFuture<Map<MemberId, Optional<MemberFacts>>> askAndRemember(
@@ -214,7 +214,7 @@ public final class ClusterView {
                         PEER_ANSWER)
                 .thenApply(facts -> {
                     known = new PeerFacts(facts, System.nanoTime());
-                    facts.forEach((id, said) -> said.ifPresent(any -> heard.add(id)));
+                    facts.forEach((id, said) -> said.ifPresent(_ -> heard.add(id)));
                     reach.observe(symptoms(group, facts));
                     return facts;
                 });
@@ -300,7 +300,7 @@ public final class ClusterView {
     private void askAgain(GroupStatus group, MemberFacts own) {
         if (asking.compareAndSet(false, true)) {
             CompletableFuture<?> unused =
-                    askAndRemember(group, () -> own).whenComplete((facts, failure) -> asking.set(false));
+                    askAndRemember(group, () -> own).whenComplete((_, _) -> asking.set(false));
         }
     }
 
@@ -329,7 +329,7 @@ public final class ClusterView {
         }
         answers.put(member.self(), own.get().thenApply(Optional::of));
         return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> {
+                .thenApply(_ -> {
                     Map<MemberId, Optional<MemberFacts>> facts = new HashMap<>();
                     answers.forEach((id, answer) -> facts.put(id, answer.join()));
                     return facts;

@@ -57,7 +57,7 @@ record MemberReadiness(
             boolean othersAsked) {
         Optional<Problem> apart = apart(own, leader, members);
         if (apart.isPresent()) {
-            return new Faults(apart, report -> apart);
+            return new Faults(apart, _ -> apart);
         }
         Optional<Problem> leaderless = leader.isEmpty()
                 ? Optional.of(NotReady.noLeader(member.self().name(), members, othersAsked))
@@ -66,7 +66,7 @@ record MemberReadiness(
                         : Optional.empty();
         // A listener or a witness signs nothing; it is ready while it follows a leader.
         if (member.self().isWitness() || member.group().listeners().contains(member.self())) {
-            return new Faults(leaderless, report -> leaderless);
+            return new Faults(leaderless, _ -> leaderless);
         }
         LedgerState ledger = member.ledger();
         List<KeyId> configured = configuredKeys.get().stream()
@@ -107,7 +107,7 @@ record MemberReadiness(
                 .map(NotReady::silent)
                 .or(() -> member.waitingFor()
                         .map(missing -> NotReady.hello(missing, member.self().name(), members)))
-                .or(() -> joiner.filter(self -> !isInLog()).map(NotReady::toBeAdded))
+                .or(() -> joiner.filter(_ -> !isInLog()).map(NotReady::toBeAdded))
                 .or(() -> leader.filter(MemberId::isWitness).map(NotReady::witnessLeads));
     }
 

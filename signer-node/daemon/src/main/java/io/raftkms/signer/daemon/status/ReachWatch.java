@@ -185,7 +185,7 @@ public final class ReachWatch {
         episode.probedNanos = begunNanos;
         episode.dueNanos = nanoTime.getAsLong() + PAUSE.toNanos();
         episode.resting = works && episode.symptom == Symptom.NONE;
-        String sentence = new Diagnoses(ports, port -> false).sentence();
+        String sentence = new Diagnoses(ports, _ -> false).sentence();
         if (episodes.get(member) != episode
                 || episode.symptom != Symptom.NO_ANSWER
                 || !episode.repeated

@@ -69,7 +69,7 @@ public final class ReadinessLog {
         boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE
                 || !chain.chainState().expected();
         if (known
-                || !chains.computeIfAbsent(chain.chainId(), id -> new Change<>(ChainState.SIGNING))
+                || !chains.computeIfAbsent(chain.chainId(), _ -> new Change<>(ChainState.SIGNING))
                         .isNews(chain.chainState())) {
             return;
         }

@@ -98,7 +98,7 @@ final class ResolvedFailures {
         return terms.merge(
                         chain,
                         new KeyConditions(present, start, now),
-                        (before, first) -> new KeyConditions(
+                        (before, _) -> new KeyConditions(
                                 present, before.of().equals(present) ? before.sinceNanos() : before.seenNanos(), now))
                 .sinceNanos();
     }

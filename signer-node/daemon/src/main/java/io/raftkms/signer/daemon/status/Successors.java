@@ -108,8 +108,8 @@ public final class Successors {
         Predicate<MemberFacts> fits = fits(ownCount());
         String self = member.self().toString();
         Answers answers = ask();
-        return answers.first(facts -> false)
-                .thenApply(all -> answers.all().entrySet().stream()
+        return answers.first(_ -> false)
+                .thenApply(_ -> answers.all().entrySet().stream()
                         .filter(one -> fits.test(one.getValue()))
                         .map(Map.Entry::getKey)
                         // False comes first: the members after this one, then those before it.
@@ -142,8 +142,8 @@ public final class Successors {
     public CompletableFuture<Map<KeyId, List<String>>> keysOnlyOnOthers() {
         List<MemberFacts.Key> own = ownKeys.get();
         Answers answers = ask();
-        return answers.first(facts -> false)
-                .thenApply(none -> member.ledger().keys().stream()
+        return answers.first(_ -> false)
+                .thenApply(_ -> member.ledger().keys().stream()
                         .filter(enrolled -> !enrolled.sealed())
                         .map(KeyState::key)
                         .filter(key -> !own.contains(MemberFacts.Key.of(key, true)))
@@ -190,7 +190,7 @@ public final class Successors {
                 .thenApply(facts -> !one.isWitness()
                         && fits(ownCount()).test(facts)
                         && warmth(facts).compareTo(leastWarmth) >= 0)
-                .exceptionally(unreachable -> false);
+                .exceptionally(_ -> false);
     }
 
     /** On the leader: whether this voter has nearly everything that is committed. */
@@ -221,7 +221,7 @@ public final class Successors {
                 .map(GroupStatus.Member::id)
                 .filter(id -> !id.equals(member.self()) && !id.isWitness())
                 .forEach(id -> asked.put(id, PeerCalls.askFacts(member, id, ANSWER)));
-        asked.forEach((id, answer) -> answer.whenComplete((facts, failure) -> {
+        asked.forEach((id, answer) -> answer.whenComplete((_, failure) -> {
             if (failure == null) {
                 answering.add(id);
             } else {
@@ -243,7 +243,7 @@ public final class Successors {
                         }
                     }))
                     .toArray(CompletableFuture<?>[]::new);
-            CompletableFuture.allOf(compared).whenComplete((all, unreachable) -> {
+            CompletableFuture.allOf(compared).whenComplete((_, _) -> {
                 Map<MemberId, MemberFacts> answered = all();
                 found.complete(failed.stream()
                         .filter(id -> answered.containsKey(id) && fits.test(answered.get(id)))

@@ -391,7 +391,7 @@ public final class BenchCommand extends NodeCommand {
             } finally {
                 try {
                     Runtime.getRuntime().removeShutdownHook(onSignal);
-                } catch (IllegalStateException signalled) {
+                } catch (IllegalStateException _) {
                     // The process is ending already; its hook finds that the report was made.
                 }
             }

@@ -137,7 +137,7 @@ public final class DemoCluster implements AutoCloseable {
 
     /** Waits for a leader and returns its name; asks all members that run. */
     public String awaitLeader() {
-        return await("no leader was elected", report -> true);
+        return await("no leader was elected", _ -> true);
     }
 
     /**
@@ -178,7 +178,7 @@ public final class DemoCluster implements AutoCloseable {
     Optional<ClusterReport> report(String name) {
         try (AdminClient client = client(name)) {
             return Optional.of(client.get(AdminRoute.STATUS));
-        } catch (CommandException notYet) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }

@@ -201,7 +201,7 @@ public final class SiteNetwork implements AutoCloseable {
                             TimeUnit.NANOSECONDS);
                 }
             }
-        } catch (IOException closed) {
+        } catch (IOException _) {
             delivery.shutdownNow();
         }
     }

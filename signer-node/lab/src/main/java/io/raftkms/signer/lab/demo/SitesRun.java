@@ -83,13 +83,13 @@ public final class SitesRun {
      * SiteNetwork#isInNewNamespace in a new network namespace}.
      */
     public SitesReport runInNamespaces() throws IOException, InterruptedException {
-        FirstSignature first = new FirstSignature(observation -> {});
+        FirstSignature first = new FirstSignature(_ -> {});
         String host = SiteNetwork.address(0);
         NodeSettings node = NodeSettings.defaults("sites", new InetSocketAddress(host, 0), CHAIN);
         List<String> members = DemoCluster.NAMES.stream()
                 .map(name -> name + "=" + SiteNetwork.address(DemoCluster.NAMES.indexOf(name)))
                 .toList();
-        try (SiteNetwork network = SiteNetwork.open(members.size(), (from, to) -> Optional.of(roundTrip));
+        try (SiteNetwork network = SiteNetwork.open(members.size(), (_, _) -> Optional.of(roundTrip));
                 SimulatedValidator validator =
                         new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             int port = ((InetSocketAddress) validator.listen(Duration.ZERO)).getPort();
@@ -111,7 +111,7 @@ public final class SitesRun {
      * the node, so the far members are told their distance.
      */
     public SitesReport runWithProxies() throws IOException, InterruptedException {
-        FirstSignature first = new FirstSignature(observation -> {});
+        FirstSignature first = new FirstSignature(_ -> {});
         NodeSettings node = NodeSettings.defaults("sites", loopback(0), CHAIN);
         try (DelayingProxies proxies = new DelayingProxies(roundTrip);
                 SimulatedValidator validator =
@@ -167,7 +167,7 @@ public final class SitesRun {
     private BenchReport load(SimulatedValidator validator, FirstSignature first, long from, long heights)
             throws InterruptedException {
         BenchReport.Asked asked = new BenchReport.Asked(CHAIN, from, heights, SIGNATURES_PER_SECOND, 0);
-        return new OneNodeLoad(validator, first, asked, environment.clock()).run(height -> {});
+        return new OneNodeLoad(validator, first, asked, environment.clock()).run(_ -> {});
     }
 
     private static SitesReport.Stage stage(String when, DemoCluster cluster, BenchReport load)

@@ -454,7 +454,7 @@ public final class DrillCommand extends CommandGroup {
 
         private void run() {
             try {
-                report.complete(driver.run(firstHeight, Long.MAX_VALUE - firstHeight, height -> {}));
+                report.complete(driver.run(firstHeight, Long.MAX_VALUE - firstHeight, _ -> {}));
             } catch (InterruptedException | RuntimeException failed) {
                 report.completeExceptionally(failed);
             }

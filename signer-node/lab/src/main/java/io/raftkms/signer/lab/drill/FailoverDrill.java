@@ -224,7 +224,7 @@ final class FailoverDrill {
     private static void kill(ProcessReport named) {
         ProcessHandle process = OwnProgram.startOf(named.pid())
                 .filter(start -> start.equals(named.start()))
-                .flatMap(start -> ProcessHandle.of(named.pid()))
+                .flatMap(_ -> ProcessHandle.of(named.pid()))
                 .orElseThrow(() -> new CommandException(
                         MessageCode.DRILL_REFUSED,
                         "member " + named.member() + " is not visible as process " + named.pid()

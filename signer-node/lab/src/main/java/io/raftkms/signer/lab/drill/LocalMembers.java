@@ -98,7 +98,7 @@ final class LocalMembers implements AutoCloseable {
         for (AdminClient client : clients.values()) {
             try {
                 return Optional.of(client.call(AdminRoute.MISSED, new MissedRequest(chainId, null)));
-            } catch (CommandException unknown) {
+            } catch (CommandException _) {
                 // The next member may know. The drill has taken place, so its report must not be lost.
             }
         }

@@ -150,7 +150,7 @@ public record AuditFiles(Path directory, Path anchor) {
                 conflicts.add(line);
             } else if (line.kind().equals("answer")
                     && ReasonCode.ofWord(line.fields().path("code").asText()) == ReasonCode.CONFLICT) {
-                askers.computeIfAbsent(position(line), first -> new TreeSet<>()).add(asker(line.fields()));
+                askers.computeIfAbsent(position(line), _ -> new TreeSet<>()).add(asker(line.fields()));
             }
         });
         List<Found> found = conflicts.stream()

@@ -42,7 +42,7 @@ public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
             admitted = connection.get(AdminRoute.RELAYS).admitted().stream()
                     .map(RelayDefinition::name)
                     .toList();
-        } catch (CommandException olderMember) {
+        } catch (CommandException _) {
             admitted = List.of();
         }
         return AuthorityChange.of(connection.status(), admitted);
@@ -87,7 +87,7 @@ public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
         for (SocketAddressText member : members) {
             try {
                 next.handshakeWith(member, HANDSHAKE);
-            } catch (ConnectException | NoRouteToHostException | SocketTimeoutException | UnknownHostException e) {
+            } catch (ConnectException | NoRouteToHostException | SocketTimeoutException | UnknownHostException _) {
                 absent.add("the member at " + member);
             } catch (IOException e) {
                 refusing.add("the member at " + member + " (" + PlainCause.of(e) + ")");

@@ -60,7 +60,7 @@ final class BackupLock implements AutoCloseable {
     private static boolean tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null && channel.size() == 0;
-        } catch (OverlappingFileLockException heldByThisProcess) {
+        } catch (OverlappingFileLockException _) {
             return false;
         }
     }
@@ -70,7 +70,7 @@ final class BackupLock implements AutoCloseable {
         try (channel) {
             Files.delete(file);
             channel.write(ByteBuffer.allocate(1));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next run takes over a file that is left, and the result of this run must still be printed.
         }
     }

@@ -238,7 +238,7 @@ public record ChainAddition(
                 wanted = new ChainDraft(wanted)
                         .network(network.network())
                         .stopOnForeignSignature(
-                                wanted.namedStop().or(() -> Optional.of(true).filter(on -> hasRpc)))
+                                wanted.namedStop().or(() -> Optional.of(true).filter(_ -> hasRpc)))
                         .definition();
             }
         } catch (IllegalArgumentException e) {

@@ -90,7 +90,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
         if (mark == null && enrols) {
             if (!run.dryRun()) {
                 // The members open the key for the new id a moment after they have accepted its definition.
-                KeyHolders.require(connection, wanted, alreadySaid -> {});
+                KeyHolders.require(connection, wanted, _ -> {});
             }
             mark = enrol(wanted.key());
         }

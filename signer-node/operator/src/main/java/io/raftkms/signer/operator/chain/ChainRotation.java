@@ -199,7 +199,7 @@ public final class ChainRotation {
         ChainDefinition after = chain.rotated().orElseThrow();
         // A recovery brings a pending rotation along, and the new key may be the only one that is left.
         Optional<Remedy> enrolment = InheritedMark.command(known.home(), chain)
-                .filter(command -> KeyHolders.find(ledger, chain.key()).isEmpty());
+                .filter(_ -> KeyHolders.find(ledger, chain.key()).isEmpty());
         if (enrolment.isEmpty()) {
             requireSigning(ledger);
         }

@@ -158,7 +158,7 @@ final class CosignerHome {
     private Path resolve(String path) {
         try {
             return home.resolve(path).normalize();
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw yaml.bad("it names a key that is not a path");
         }
     }
@@ -185,7 +185,7 @@ final class CosignerHome {
     private static Optional<BasicFileAttributes> attributes(Path path, LinkOption... options) {
         try {
             return Optional.of(Files.readAttributes(path, BasicFileAttributes.class, options));
-        } catch (NoSuchFileException absent) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             if (!directoryOf(path).equals(path) && isNoDirectory(directoryOf(path))) {

@@ -121,7 +121,7 @@ final class HorcruxChains implements OldSigner {
     private Path resolve(String path, String key) {
         try {
             return home.resolve(path);
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw yaml.bad(key + " is not a path");
         }
     }

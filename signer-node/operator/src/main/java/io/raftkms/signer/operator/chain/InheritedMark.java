@@ -21,8 +21,8 @@ final class InheritedMark {
             return HomeOrigin.in(home)
                     .filter(origin -> origin.keys().contains(new ChainKey(chain.id(), chain.publicKey())))
                     .filter(origin -> HomeOrigin.RECOVER.equals(origin.madeBy()))
-                    .map(origin -> Remedy.run("state recover"));
-        } catch (IOException e) {
+                    .map(_ -> Remedy.run("state recover"));
+        } catch (IOException _) {
             // If the file is damaged, the member refuses the takeover and names the file.
             return Optional.empty();
         }

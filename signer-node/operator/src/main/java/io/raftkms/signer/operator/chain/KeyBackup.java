@@ -164,7 +164,7 @@ public final class KeyBackup {
         try {
             Files.move(unfinished(), target);
             DurableFiles.forceDirectory(target.getParent());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
                     "the backup of the new key is still " + unfinished() + ", because " + target + " already exists",

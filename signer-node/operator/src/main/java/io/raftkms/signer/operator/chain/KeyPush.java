@@ -116,7 +116,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
 
     /** @param holders what the members have of these keys */
     Result give(KeyHoldersReport holders, List<GivenKey> keys, boolean dryRun) {
-        try (PushPlan plan = new PushPlan(holders, any -> true, random)) {
+        try (PushPlan plan = new PushPlan(holders, _ -> true, random)) {
             keys.forEach(plan::add);
             requireNone(refusals(plan), "Nothing was sent. Fix the cause, and repeat the command.");
             Result result = confirmAndSend(plan, dryRun, keys.stream().anyMatch(GivenKey::piped));
@@ -133,7 +133,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
      * @param partly gets the result before a failure, if only some keys could be sent
      */
     public Result complete(List<String> chains, boolean dryRun, Consumer<Result> partly) {
-        return complete(chains, any -> true, dryRun, partly);
+        return complete(chains, _ -> true, dryRun, partly);
     }
 
     /**
@@ -148,7 +148,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
     public Result toNewMember(String name) {
         new NewReceivers(connection, err, to).confirmVoter(name);
         Result result = new KeyPush(connection, err, true, to, random)
-                .complete(null, one -> one.name().equals(name), false, partly -> {});
+                .complete(null, one -> one.name().equals(name), false, _ -> {});
         if (result.unreachable().contains(name)) {
             throw new CommandException(MessageCode.KEY_NOT_STORED, name + " is unreachable");
         }
@@ -237,7 +237,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
     /** Only a confirmed value may appear in an advised command. */
     private static Optional<String> confirmedHost(PushPlan plan, Holder one, boolean dryRun) {
         return Optional.ofNullable(one.hostFingerprint())
-                .filter(any -> one.known() || (!dryRun && newReceivers(plan).contains(one)));
+                .filter(_ -> one.known() || (!dryRun && newReceivers(plan).contains(one)));
     }
 
     private void list(PushPlan plan) {
@@ -306,7 +306,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
         try (RandomAccessFile terminal = new RandomAccessFile("/dev/tty", "rw")) {
             terminal.writeBytes(PROMPT);
             answer = terminal.readLine();
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new CommandException(
                     QUESTION.unconfirmed(),
                     "cannot ask for confirmation: there is no terminal, and --yes was not given");

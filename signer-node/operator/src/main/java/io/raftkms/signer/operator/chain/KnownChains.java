@@ -223,7 +223,7 @@ final class KnownChains {
                 .map(RelayNode::port)
                 .toList();
         return ports.stream()
-                .filter(port -> ports.size() == 1)
+                .filter(_ -> ports.size() == 1)
                 .filter(port -> isFree(relay, port))
                 .findFirst();
     }

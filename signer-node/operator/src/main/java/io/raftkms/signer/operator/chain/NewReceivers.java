@@ -49,7 +49,7 @@ public record NewReceivers(MemberConnection connection, PrintWriter err, List<St
 
     /** Confirms the member whose key share is repaired, if it was invited. */
     public void confirmForRepair(String name) {
-        confirmInvited(List.of(name), (report, one) -> true);
+        confirmInvited(List.of(name), (_, _) -> true);
     }
 
     /** Confirms the invited members among the new holders. A share that a member has already identifies its host. */
@@ -72,7 +72,7 @@ public record NewReceivers(MemberConnection connection, PrintWriter err, List<St
         KeyHoldersReport report;
         try {
             report = connection.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(), null));
-        } catch (CommandException explainedByTheShareCommand) {
+        } catch (CommandException _) {
             // This only saves a refusal. The member itself deals to no invited member that was not confirmed.
             return;
         }

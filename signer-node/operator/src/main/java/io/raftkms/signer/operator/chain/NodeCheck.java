@@ -47,7 +47,7 @@ final class NodeCheck {
      */
     Optional<Advice> warning(ChainDefinition chain, boolean imported) {
         RpcSources sources = RpcSources.of(chain);
-        Optional<Advice> sharedPort = sharedPort(chain).filter(any -> imported && sources.usesRelays());
+        Optional<Advice> sharedPort = sharedPort(chain).filter(_ -> imported && sources.usesRelays());
         if (time.isOver() || sources.isEmpty() || (sources.usesRelays() && !hasRelay(sources))) {
             return sharedPort;
         }
@@ -60,7 +60,7 @@ final class NodeCheck {
                     .findFirst()
                     .map(other -> mismatch(chain.id(), other))
                     .orElseGet(() -> unreadable(sources, e))));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
@@ -101,7 +101,7 @@ final class NodeCheck {
                     Remedy.run("chain set")
                             .with(chain.id(), "--relay-rpc", Placeholder.PORT)
                             .asOptional()));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }

@@ -150,7 +150,7 @@ public final class NodeHosts {
     private static boolean isAdmitted(MemberConnection connection, String relay) {
         try {
             return connection.get(AdminRoute.RELAYS).admits(relay);
-        } catch (CommandException olderMember) {
+        } catch (CommandException _) {
             return false;
         }
     }

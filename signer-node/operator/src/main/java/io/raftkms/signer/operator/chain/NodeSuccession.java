@@ -101,7 +101,7 @@ final class NodeSuccession {
     private boolean follows(LeavingNode leaving, String name) {
         return following.computeIfAbsent(
                 leaving.chainId() + " " + name,
-                any -> connection.get(AdminRoute.DEFINITIONS).chain(leaving.chainId()).stream()
+                _ -> connection.get(AdminRoute.DEFINITIONS).chain(leaving.chainId()).stream()
                         .flatMap(chain -> chain.relays().stream())
                         .filter(node -> node.relay().equals(name) && node.rpcPort() != RelayNode.NO_RPC)
                         .flatMap(node -> status(leaving.chainId(), node).stream())
@@ -112,7 +112,7 @@ final class NodeSuccession {
         RelayPort port = new RelayPort(node.relay(), node.rpcPort());
         try {
             return Optional.of(new NodeRpc(port, chainId, ChainReading.through(connection), RPC_LIMIT).status(chainId));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -47,7 +47,7 @@ interface OldSigner {
         for (String id : chainIds()) {
             try {
                 chain(id).tcpNodes().forEach(node -> ports.add(node.port()));
-            } catch (CommandException unreadable) {
+            } catch (CommandException _) {
                 // The chain is refused with this cause if it is to be added.
             }
         }

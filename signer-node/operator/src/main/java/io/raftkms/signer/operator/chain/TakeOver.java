@@ -64,7 +64,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         boolean connected = TakeOverProgress.isConnected(status, id);
         String toDo = connected
                 ? STOP_ONLY
-                        + origin.map(known -> "\n" + steps.signerStep(origin)).orElse("")
+                        + origin.map(_ -> "\n" + steps.signerStep(origin)).orElse("")
                 : steps.switchOver(origin);
         EnrolmentReport enrolled =
                 enrolment.enrol(connected ? toDo : toDo + "\nStart the node when the key is enrolled.");

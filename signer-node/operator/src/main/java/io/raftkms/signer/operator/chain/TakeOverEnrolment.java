@@ -129,7 +129,7 @@ final class TakeOverEnrolment {
                 return Optional.of(change().showing(steps)
                         .offering(read)
                         .run(request(read, without(Statement.OLD_SIGNER_STOPPED))));
-            } catch (FilesDeclined declined) {
+            } catch (FilesDeclined _) {
                 return Optional.empty();
             } catch (CommandException refused) {
                 Failure why = refused.failures().get(0);

@@ -153,7 +153,7 @@ final class JoinPlan {
             }
             if (signs) {
                 // The consents are planned from this member's view, so that view must show the dealers too.
-                SpareShares.requireDealers(report, goal.old().filter(name -> old.isPresent()), newcomer);
+                SpareShares.requireDealers(report, goal.old().filter(_ -> old.isPresent()), newcomer);
             }
             return signs ? shares.obstacle() : Optional.empty();
         } catch (CommandException refused) {

@@ -303,7 +303,7 @@ final class JoinRun {
     }
 
     private Duration waited(Object cause) {
-        return now.minus(waitingSince.computeIfAbsent(cause, any -> now));
+        return now.minus(waitingSince.computeIfAbsent(cause, _ -> now));
     }
 
     private void changed(GroupReport change) {

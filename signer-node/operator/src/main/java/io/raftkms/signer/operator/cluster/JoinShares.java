@@ -116,7 +116,7 @@ final class JoinShares {
         int needed = Quorum.thresholdAgainstIntruder(now + 1);
         boolean protectedNow = key.threshold() >= Quorum.thresholdAgainstIntruder(now);
         boolean leavesSpare = needed <= now;
-        return Optional.of(needed).filter(any -> protectedNow && needed > key.threshold() && leavesSpare);
+        return Optional.of(needed).filter(_ -> protectedNow && needed > key.threshold() && leavesSpare);
     }
 
     /** The other members that have a share, or that got one and do not answer. Without records, the careful guess counts. */

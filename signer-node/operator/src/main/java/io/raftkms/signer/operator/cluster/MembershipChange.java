@@ -153,7 +153,7 @@ public final class MembershipChange {
                     seen.note(now.members());
                     return now.answering().stream().anyMatch(one -> one.name().equals(added));
                 });
-            } catch (CommandException exited) {
+            } catch (CommandException _) {
                 // The member of this host may be the one that was replaced. The change is made, so this is no failure.
             }
         }
@@ -215,7 +215,7 @@ public final class MembershipChange {
                                 .anyMatch(file -> !file.isConfigured()));
         String file =
                 own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : own.file().toString();
-        return Optional.of(Remedy.run("chain push").at(file)).filter(any -> needed);
+        return Optional.of(Remedy.run("chain push").at(file)).filter(_ -> needed);
     }
 
     private void sayPushStep(JoinGoal goal, JoiningMember joiner) {

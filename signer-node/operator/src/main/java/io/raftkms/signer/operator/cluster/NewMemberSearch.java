@@ -68,7 +68,7 @@ final class NewMemberSearch {
                     own.memberSettings(cluster.id(), cluster.self().id()),
                     cluster.self().host(),
                     clock,
-                    (fault, detail) -> {});
+                    (_, _) -> {});
         } catch (MemberFaultException unusable) {
             throw new CommandException(unusable.fault(), unusable.getMessage(), unusable);
         }

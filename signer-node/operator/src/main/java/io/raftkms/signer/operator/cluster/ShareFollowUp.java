@@ -46,7 +46,7 @@ final class ShareFollowUp {
 
     void afterRemoving(String name, GroupReport change) {
         if (before.members().stream().anyMatch(one -> one.name().equals(name) && (one.witness() || one.listener()))) {
-            follow(change, outlook -> true, ShareOutlook::guarantees);
+            follow(change, _ -> true, ShareOutlook::guarantees);
             return;
         }
         follow(
@@ -92,7 +92,7 @@ final class ShareFollowUp {
                         .map(now -> new ShareOutlook(now, file));
             } while (outlook.filter(settled).isEmpty() && wait.again());
             return outlook;
-        } catch (CommandException exited) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }

@@ -50,7 +50,7 @@ final class ShareOutlook {
         }
         Quorum repaired = quorum(key.threshold(), signers.size());
         Quorum raised = quorum(Quorum.thresholdAgainstIntruder(signers.size()), signers.size());
-        String raise = "  " + reshare(raised.threshold(), names(one -> true)).with(options);
+        String raise = "  " + reshare(raised.threshold(), names(_ -> true)).with(options);
         String when = unseen.isEmpty() ? "" : "when all members answer, ";
         boolean canRaise = !repaired.stopsLeadingIntruder() && raised.mayFail() > 0;
         boolean weakens = canRaise && now.stopsLeadingIntruder();

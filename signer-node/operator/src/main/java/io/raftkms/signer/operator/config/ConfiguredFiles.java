@@ -386,7 +386,7 @@ public final class ConfiguredFiles {
                     .map(MemberSettings.Member::host)
                     .findFirst()
                     .orElseThrow();
-            MemberTls.load(settings, host, clock, (fault, detail) -> {});
+            MemberTls.load(settings, host, clock, (_, _) -> {});
         } catch (KeyFaultException e) {
             faults.add(e.failure());
         } catch (MemberFaultException e) {

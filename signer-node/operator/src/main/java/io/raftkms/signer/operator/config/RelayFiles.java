@@ -82,7 +82,7 @@ public record RelayFiles(
                         .packagedHome()
                         .flatMap(ConfigurationLocation::inHome)
                         .isPresent();
-        return environment.packagedRelayHome().filter(home -> !hasOther);
+        return environment.packagedRelayHome().filter(_ -> !hasOther);
     }
 
     public static RelayFiles check(RelayConfiguration configuration, Clock clock) {

@@ -145,7 +145,7 @@ public final class MemberConnection implements AutoCloseable {
     public Optional<String> bundleNote(Instant now) {
         try {
             return bundle.isDue() ? bundle.line(ledger().keys(), configuration, now) : Optional.empty();
-        } catch (CommandException noAnswer) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }

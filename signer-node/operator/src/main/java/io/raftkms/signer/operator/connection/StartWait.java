@@ -87,7 +87,7 @@ public record StartWait(String role, ProcessFile file, Path socket, Poller polle
     public void awaitSocket() {
         try {
             call(this::requireListener);
-        } catch (CommandException silent) {
+        } catch (CommandException _) {
             // The command's own call fails in the same way.
         }
     }

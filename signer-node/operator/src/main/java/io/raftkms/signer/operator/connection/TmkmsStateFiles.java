@@ -144,7 +144,7 @@ public final class TmkmsStateFiles {
                 continue;
             }
             FoundStateFile.at(place)
-                    .filter(file -> found.stream().noneMatch(other -> other.is(place)))
+                    .filter(_ -> found.stream().noneMatch(other -> other.is(place)))
                     .ifPresent(found::add);
         }
         return found;
@@ -209,7 +209,7 @@ public final class TmkmsStateFiles {
                 HeightRoundStep at = StateFile.parse(content).at();
                 String says = at.height() == 0 ? "says that nothing was signed" : "says " + at;
                 return new FoundStateFile(path, Optional.of(at), says);
-            } catch (FileFormatException e) {
+            } catch (FileFormatException _) {
                 return new FoundStateFile(path, Optional.empty(), "is damaged");
             }
         }
@@ -219,7 +219,7 @@ public final class TmkmsStateFiles {
             try {
                 // The first path decides whose rights are used, and under sudo the given file has the caller's.
                 return path.equals(other) || Files.isSameFile(other, path);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         }

@@ -224,7 +224,7 @@ final class FileChecks {
                         foreign = file;
                         return FileVisitResult.TERMINATE;
                     }
-                } catch (IOException gone) {
+                } catch (IOException _) {
                     // A running member replaces its files all the time.
                 }
                 return FileVisitResult.CONTINUE;
@@ -416,7 +416,7 @@ final class FileChecks {
         private static Stream<KeyId> keys(KeySettings settings, KeyStores store) {
             try (ConsensusKey key = store.open(settings)) {
                 return settings.chainIds().stream().map(chain -> new KeyId(chain, key.publicKey())).toList().stream();
-            } catch (KeyFaultException unusable) {
+            } catch (KeyFaultException _) {
                 return Stream.empty();
             }
         }

@@ -216,7 +216,7 @@ final class MachineChecks {
         private static List<String> lines(Path file) {
             try {
                 return Files.readAllLines(file);
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 return List.of();
             }
         }
@@ -241,9 +241,9 @@ final class MachineChecks {
                 }
                 String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 return process.exitValue() == 0 ? Optional.of(output.strip()) : Optional.empty();
-            } catch (IOException notThere) {
+            } catch (IOException _) {
                 return Optional.empty();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
             }

@@ -40,7 +40,7 @@ final class NodeChainCheck {
 
     private static CompletableFuture<Finding> read(String id, int port, List<RelayChain> chains) {
         String node = "127.0.0.1:" + port;
-        return LoopbackRpc.read(id, port, RpcQuestion.STATUS).handle((status, failure) -> {
+        return LoopbackRpc.read(id, port, RpcQuestion.STATUS).handle((_, failure) -> {
             if (failure == null) {
                 return Finding.pass(CHECK, "the RPC at " + node + " reports the chain id " + id);
             }

@@ -97,7 +97,7 @@ public final class NodeKeyFiles {
         for (Path descriptor : list(process.resolve("fd"))) {
             try {
                 open.add(Files.readSymbolicLink(descriptor).toString());
-            } catch (IOException closed) {
+            } catch (IOException _) {
                 // The process has closed this file meanwhile.
             }
         }
@@ -136,7 +136,7 @@ public final class NodeKeyFiles {
             return Files.getLastModifiedTime(state).toInstant().isAfter(since)
                     ? StateFile.parse(start(state, MAX_TEXT_BYTES)).last()
                     : Optional.empty();
-        } catch (IOException | FileFormatException unreadable) {
+        } catch (IOException | FileFormatException _) {
             return Optional.empty();
         }
     }
@@ -151,7 +151,7 @@ public final class NodeKeyFiles {
         try {
             Matcher found = pattern.matcher(new String(start(file, bytes), StandardCharsets.UTF_8));
             return found.find() ? Optional.of(found.group(1)) : Optional.empty();
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -160,7 +160,7 @@ public final class NodeKeyFiles {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> entry.getFileName().toString().matches("[0-9]+"))
                     .toList();
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
     }

@@ -50,7 +50,7 @@ final class NodeNameCheck {
     }
 
     private void add(String host, String chainId) {
-        chainsByHost.computeIfAbsent(host, any -> new TreeSet<>()).add(chainId);
+        chainsByHost.computeIfAbsent(host, _ -> new TreeSet<>()).add(chainId);
     }
 
     private List<Finding> findings() {
@@ -73,7 +73,7 @@ final class NodeNameCheck {
     private boolean resolves(String host) {
         try {
             return resolver.addresses(host).length > 0;
-        } catch (UnknownHostException unknown) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

@@ -133,7 +133,7 @@ final class PeerChecks {
                 .allMatch(one -> one.connected() || (one.to().raft() && one.stage() == ConnectionStage.REFUSED));
         // A member opens its Raft port only when the other members have answered its hello.
         boolean waits = onlyRaftClosed && raftStarted.equals(Optional.of(false));
-        Diagnoses faults = new Diagnoses(waits ? List.of() : seen, port -> known.runs(name));
+        Diagnoses faults = new Diagnoses(waits ? List.of() : seen, _ -> known.runs(name));
         if (faults.isEmpty()) {
             return tls.map(own -> Finding.pass(check, measured + "; TLS works" + validity(member, own)))
                     .orElseGet(() ->
@@ -174,7 +174,7 @@ final class PeerChecks {
         Optional<Duration> fastest = Stream.of(member.raftPort(), member.peerPort())
                 .flatMap(port -> RoundTrip.to(member.host(), port).stream())
                 .min(Comparator.naturalOrder());
-        fastest.filter(any -> !member.listener()).ifPresent(voters::add);
+        fastest.filter(_ -> !member.listener()).ifPresent(voters::add);
         return member.host()
                 + fastest.map(time -> String.format(
                                 Locale.ROOT, ", round trip %.2f ms", time.toNanos() / RoundTrip.NANOS_PER_MILLI))
@@ -185,7 +185,7 @@ final class PeerChecks {
         try {
             return ", certificate valid until "
                     + tls.handshakeWith(member, RoundTrip.LIMIT).until();
-        } catch (IOException justStopped) {
+        } catch (IOException _) {
             return "";
         }
     }
@@ -195,8 +195,8 @@ final class PeerChecks {
         MemberSettings settings =
                 configuration.memberSettings(cluster.id(), cluster.self().id());
         try {
-            return Optional.of(MemberTls.load(settings, cluster.self().host(), clock, (fault, detail) -> {}));
-        } catch (MemberFaultException unusable) {
+            return Optional.of(MemberTls.load(settings, cluster.self().host(), clock, (_, _) -> {}));
+        } catch (MemberFaultException _) {
             return Optional.empty();
         }
     }
@@ -217,7 +217,7 @@ final class PeerChecks {
                         .filter(Optional::isPresent)
                         .findFirst()
                         .flatMap(time -> time);
-            } catch (UnknownHostException unresolved) {
+            } catch (UnknownHostException _) {
                 return Optional.empty();
             }
         }
@@ -333,7 +333,7 @@ final class PeerChecks {
         private static boolean isHere(String host) {
             try {
                 return Stream.of(InetAddress.getAllByName(host)).anyMatch(WrongHostCheck::isLocal);
-            } catch (IOException unknown) {
+            } catch (IOException _) {
                 return false;
             }
         }
@@ -341,7 +341,7 @@ final class PeerChecks {
         private static boolean isLocal(InetAddress address) {
             try {
                 return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 return true;
             }
         }

@@ -58,7 +58,7 @@ final class ProcessSockets {
         try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
             return lines.map(line -> line.strip().split(" +", lastColumn + 2))
                     .anyMatch(row -> row.length > lastColumn && wanted.test(row));
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException _) {
             return false;
         }
     }

@@ -81,7 +81,7 @@ public final class CertificateRenewal {
                 CertificateRequest.read(
                         new PemText("the request", requestFor(key).signedWith(secret, random)));
                 return writeRequest(key, secret, random);
-            } catch (UnusableMaterialException interrupted) {
+            } catch (UnusableMaterialException _) {
                 Files.delete(pendingKey());
             }
         }
@@ -107,7 +107,7 @@ public final class CertificateRenewal {
     private List<X509Certificate> present() {
         try {
             return PemFiles.certificates(settings.tls().certificate());
-        } catch (MemberFaultException unusable) {
+        } catch (MemberFaultException _) {
             return List.of();
         }
     }
@@ -170,7 +170,7 @@ public final class CertificateRenewal {
         try {
             MemberTls.requireUsable(settings, settings.tls(), host(), clock);
             return chain.equals(present());
-        } catch (MemberFaultException unusable) {
+        } catch (MemberFaultException _) {
             return false;
         }
     }

@@ -159,7 +159,7 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
         byte[] address = ASN1OctetString.getInstance(name.getName()).getOctets();
         try {
             return Optional.of(InetAddress.getByAddress(address).getHostAddress());
-        } catch (UnknownHostException wrongLength) {
+        } catch (UnknownHostException _) {
             return Optional.empty();
         }
     }

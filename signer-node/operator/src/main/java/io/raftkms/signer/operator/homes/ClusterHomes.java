@@ -142,7 +142,7 @@ public final class ClusterHomes {
             throws IOException {
         SoftsignFormat format =
                 key.map(secret -> SoftsignKey.formatOf(secret.type())).orElse(SoftsignFormat.BASE64);
-        return writeNew(plan, Optional.of(format), origin, directory, (member, home) -> {
+        return writeNew(plan, Optional.of(format), origin, directory, (_, home) -> {
             if (key.isPresent()) {
                 NewFiles.writeKey(home.resolve(plan.keyPath()), SoftsignKey.encode(key.get()));
             }

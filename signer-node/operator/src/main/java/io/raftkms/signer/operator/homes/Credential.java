@@ -41,7 +41,7 @@ public record Credential(X509Certificate certificate, PrivateKey key) {
             verifying.initVerify(certificate.getPublicKey());
             verifying.update(probe);
             return verifying.verify(signature);
-        } catch (GeneralSecurityException otherAlgorithm) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

@@ -95,7 +95,7 @@ public final class HomeInPlace implements AutoCloseable {
     private static boolean takes(FileChannel lock) throws IOException {
         try {
             return lock.tryLock() != null;
-        } catch (OverlappingFileLockException heldByThisProcess) {
+        } catch (OverlappingFileLockException _) {
             return false;
         }
     }
@@ -146,7 +146,7 @@ public final class HomeInPlace implements AutoCloseable {
         try {
             view.setGroup(names.lookupPrincipalByGroupName(user));
             view.setOwner(names.lookupPrincipalByName(user));
-        } catch (UserPrincipalNotFoundException noService) {
+        } catch (UserPrincipalNotFoundException _) {
             return; // root keeps the home, and runs the member
         }
     }

@@ -119,7 +119,7 @@ public final class InvitationText {
                 throw damaged(source);
             }
             return invitation;
-        } catch (IllegalArgumentException | IndexOutOfBoundsException mayQuoteTheInput) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             throw damaged(source);
         } finally {
             Arrays.fill(all, (byte) 0);
@@ -168,7 +168,7 @@ public final class InvitationText {
     private static boolean invitesRelay(ByteArrayOutputStream read) {
         try {
             return RelayInvitation.in(SavedText.text(read.toByteArray())).isPresent();
-        } catch (IllegalArgumentException | NotTextException reportedLater) {
+        } catch (IllegalArgumentException | NotTextException _) {
             return true;
         }
     }

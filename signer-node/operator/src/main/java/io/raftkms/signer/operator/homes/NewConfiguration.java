@@ -302,7 +302,7 @@ public final class NewConfiguration {
     /** In a tmkms.toml a known chain id sets the network. The new file has another name, so it must name the network. */
     private static Derived withImpliedNetworks(Derived copy, Configuration other) throws IOException {
         Iterator<ChainSettings> chains = copy.configuration().chains().iterator();
-        return Derived.of(CHAIN_HEADER.matcher(copy.text()).replaceAll(header -> {
+        return Derived.of(CHAIN_HEADER.matcher(copy.text()).replaceAll(_ -> {
             Optional<Network> implied = Optional.ofNullable(chains.hasNext() ? chains.next() : null)
                     .filter(chain -> chain.namedNetwork().isEmpty())
                     .flatMap(chain -> other.chain(chain.id()))

@@ -69,7 +69,7 @@ public final class NoiseIdentities {
     public static Optional<PeerId> peerId(Path file) {
         try (SecretSeed seed = identities().readUnchecked(file)) {
             return Optional.of(new PeerId(seed.publicKey().bytes()));
-        } catch (KeyFaultException e) {
+        } catch (KeyFaultException _) {
             return Optional.empty();
         }
     }

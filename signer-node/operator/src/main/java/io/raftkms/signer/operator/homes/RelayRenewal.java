@@ -62,7 +62,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
             new AuthorityFile(staged.ca()).write(trusted);
             Files.deleteIfExists(staged.certificate());
             NewFiles.writeReadable(staged.certificate(), AuthorityFile.pem(List.of(next)));
-            RelayTls candidate = RelayTls.load(staged, clock, (fault, detail) -> {});
+            RelayTls candidate = RelayTls.load(staged, clock, (_, _) -> {});
             if (authorities
                     .issuerOf(List.of(present()))
                     .filter(before -> AuthorityFile.isSignedBy(next, before))

@@ -37,7 +37,7 @@ public final class RevokedList {
             Path file = authority.resolveSibling(REVOKED);
             try {
                 lines.addAll(SavedText.lines(SavedFile.text(file, MAX_REVOKED_BYTES)));
-            } catch (NoSuchFileException none) {
+            } catch (NoSuchFileException _) {
                 continue;
             }
         }

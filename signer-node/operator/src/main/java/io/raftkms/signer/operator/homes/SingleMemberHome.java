@@ -58,7 +58,7 @@ public final class SingleMemberHome {
         try {
             // Guides for tmkms edit and start the file under this name.
             Files.createSymbolicLink(home.resolve("tmkms.toml"), configuration.getFileName());
-        } catch (UnsupportedOperationException underSudo) {
+        } catch (UnsupportedOperationException _) {
             // No link can be created with the caller's rights. The printed commands name the file itself.
         }
         written.addAll(addMembership(home, clusterId, id));

@@ -43,7 +43,7 @@ public record FsyncProbe(String fileSystem, Duration median, Duration p99) {
     private static String type(Path directory) {
         try {
             return Files.getFileStore(directory).type();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "unknown";
         }
     }

@@ -86,7 +86,7 @@ public final class MemberProcess implements AutoCloseable {
      * signal's number.
      */
     public CompletableFuture<Integer> ended() {
-        return process.onExit().thenCombine(told, (gone, nothing) -> gone.exitValue());
+        return process.onExit().thenCombine(told, (gone, _) -> gone.exitValue());
     }
 
     /** Sends SIGTERM, then SIGKILL if that does not end the process. */
@@ -97,7 +97,7 @@ public final class MemberProcess implements AutoCloseable {
             if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }

@@ -150,7 +150,7 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
         boolean ofNode = Stream.iterate(data, Objects::nonNull, Path::getParent)
                 .anyMatch(path -> path.endsWith("data") && Files.exists(path.resolveSibling("config/genesis.json")));
         // A new volume can have lost+found and hidden files.
-        String[] others = data.toFile().list((parent, name) -> !name.startsWith(".") && !name.equals("lost+found"));
+        String[] others = data.toFile().list((_, name) -> !name.startsWith(".") && !name.equals("lost+found"));
         if (ofNode || (others != null && others.length > 0)) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
@@ -176,7 +176,7 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
     private static boolean hasSigned(Path home) {
         try {
             return !SignedHeights.in(home).keys().isEmpty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

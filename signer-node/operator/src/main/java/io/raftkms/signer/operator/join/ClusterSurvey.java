@@ -84,7 +84,7 @@ final class ClusterSurvey {
     private static Optional<Welcome> read(byte[] bytes) {
         try {
             return Optional.ofNullable(AdminJson.read(bytes, Welcome.class));
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -254,7 +254,7 @@ final class ClusterSurvey {
     /** The members that report the one membership which a majority of its voters confirm. */
     private List<Member> confirmingMembers() {
         List<List<Member>> confirmed = answers.values().stream()
-                .collect(Collectors.toMap(ClusterSurvey::roles, answer -> answer, (first, same) -> first))
+                .collect(Collectors.toMap(ClusterSurvey::roles, answer -> answer, (first, _) -> first))
                 .values()
                 .stream()
                 .flatMap(answer -> confirming(answer).stream())
@@ -283,7 +283,7 @@ final class ClusterSurvey {
         List<Member> agreeing = members.stream()
                 .filter(member -> answered(member) && roles(answerOf(member)).equals(roles(answer)))
                 .toList();
-        return Optional.of(agreeing).filter(any -> 2 * voters(agreeing) > voters(members));
+        return Optional.of(agreeing).filter(_ -> 2 * voters(agreeing) > voters(members));
     }
 
     private CommandException noMajority() {
@@ -291,7 +291,7 @@ final class ClusterSurvey {
                 + Stream.concat(problems.stream(), failures.stream().map(ConnectionDiagnosis::sentence))
                         .map(line -> "\n" + line)
                         .collect(Collectors.joining());
-        String causes = failures.isEmpty() ? "" : new Diagnoses(failures, any -> false).advice() + ". ";
+        String causes = failures.isEmpty() ? "" : new Diagnoses(failures, _ -> false).advice() + ". ";
         return new CommandException(
                 MessageCode.GROUP_NO_ANSWER,
                 detail,

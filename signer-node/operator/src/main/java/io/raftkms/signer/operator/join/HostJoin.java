@@ -253,7 +253,7 @@ public final class HostJoin {
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err)) {
             connection.members(List.of());
             return true;
-        } catch (CommandException notYet) {
+        } catch (CommandException _) {
             return false;
         }
     }

@@ -27,7 +27,7 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
     /** Empty if no unit runs this configuration, or if this process is not allowed to start the unit. */
     public static Optional<MemberService> of(Path configuration) {
         return StartLine.unitOf(configuration)
-                .filter(unit -> isRoot())
+                .filter(_ -> isRoot())
                 .map(unit -> new MemberService(unit, List.of("systemctl"), START));
     }
 
@@ -63,7 +63,7 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
             }
         } catch (IOException e) {
             throw notRunning(Text.reason(e));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw notRunning("this command was interrupted");
         }

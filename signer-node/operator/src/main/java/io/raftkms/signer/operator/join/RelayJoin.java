@@ -141,7 +141,7 @@ public record RelayJoin(RelayInvitation invitation, Path home, Environment envir
         try (AdminClient client = new AdminClient(RelayConfiguration.socketIn(home))) {
             client.get(RelayRoute.STATE);
             return true;
-        } catch (CommandException silent) {
+        } catch (CommandException _) {
             return false;
         }
     }

@@ -95,7 +95,7 @@ public final class HorcruxConfiguration {
     public static Optional<Integer> thresholdBeside(Path shard) {
         try {
             return new HorcruxConfiguration(shard.toAbsolutePath().getParent()).threshold();
-        } catch (CommandException unusable) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }
@@ -187,7 +187,7 @@ public final class HorcruxConfiguration {
                     + e.getProblemMark()
                             .map(at -> " at line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1))
                             .orElse(""));
-        } catch (YamlEngineException | IllegalArgumentException e) {
+        } catch (YamlEngineException | IllegalArgumentException _) {
             throw bad("it is not valid YAML");
         }
     }

@@ -89,7 +89,7 @@ public final class ShareCombination {
         given.stream()
                 .flatMap(one -> one.shares().stream())
                 .forEach(share -> generations
-                        .computeIfAbsent(share.generation(), any -> new TreeMap<>())
+                        .computeIfAbsent(share.generation(), _ -> new TreeMap<>())
                         .put(share.index(), share));
         int threshold = KeyShare.HIGHEST_INDEX;
         for (Map<Integer, KeyShare> same : generations.values()) {

@@ -57,7 +57,7 @@ public final class ShareFiles {
                                 bytes -> ShareFile.isShareFile(bytes)
                                         ? SHARE
                                         : HorcruxShardFile.isShard(bytes) ? SHARD : OTHER);
-            } catch (KeyFaultException reportedByTheReader) {
+            } catch (KeyFaultException _) {
                 return OTHER;
             }
         }
@@ -73,7 +73,7 @@ public final class ShareFiles {
         List<ShareFile> files = split(in, threshold, count, maker);
         try {
             NewFiles.writeShares(directory, files, maker.random());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw new KeyFaultException(MessageCode.FILE_EXISTS, directory + " exists and is not an empty directory");
         } catch (IOException e) {
             throw new KeyFaultException(

@@ -229,7 +229,7 @@ public record YubiHsmKeys(
             if (backup.length >= SHORTEST_BACKUP && backup.length <= LONGEST_BACKUP) {
                 return backup;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Said below.
         }
         throw new KeyFaultException(

@@ -157,7 +157,7 @@ final class CarriedKeys implements AutoCloseable {
         boolean carried = isWhole
                 ? whole(place, old, key, format)
                 : key.isPresent() && shared(place, old, key.get(), Optional.empty());
-        key.filter(known -> carried).ifPresent(provided::add);
+        key.filter(_ -> carried).ifPresent(provided::add);
         return carried;
     }
 
@@ -191,7 +191,7 @@ final class CarriedKeys implements AutoCloseable {
                     say.accept("warning: not copied: " + file.path() + ", which no chain uses, has a passphrase of"
                             + " its own. If you need the key, keep that file and its passphrase.");
                 } else if (!file.isConfigured() && file.publicKey().isPresent()) {
-                    byKey.computeIfAbsent(file.publicKey().get(), any -> new ArrayList<>())
+                    byKey.computeIfAbsent(file.publicKey().get(), _ -> new ArrayList<>())
                             .add(file);
                 } else if (!file.isConfigured()) {
                     file.fault().ifPresent(fault -> say.accept("warning: not copied: " + fault.detail()));

@@ -73,7 +73,7 @@ public record ClusterRecovery(
         String chainId = given.chainId();
         List<RecoverySource> sources = remains.read(environment, say);
         ClusterPlan plan = remains.httpModel(sources.get(0).clusterId(), environment)
-                .filter(model -> inheritsHttp)
+                .filter(_ -> inheritsHttp)
                 .map(model -> model.passTo(given))
                 .orElse(given);
         SalvagedDefinitions defined = remains.definitions(sources, environment, say);
@@ -207,7 +207,7 @@ public record ClusterRecovery(
         signing.stream()
                 .filter(key -> !key.lowerBound())
                 .forEach(key -> guards(key.key())
-                        .requireNoSignatureAbove(key.floor(), found -> next)
+                        .requireNoSignatureAbove(key.floor(), _ -> next)
                         .ifPresent(say));
     }
 

@@ -74,7 +74,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             for (SeenKey seen : source.keys()) {
                 SeenKey key = source.withoutOutdatedStop(sources, seen);
                 highest.merge(
-                        key.key(), new Highest(key, source.path()), (before, added) -> before.and(key, source.path()));
+                        key.key(), new Highest(key, source.path()), (before, _) -> before.and(key, source.path()));
             }
         }
         List<RecoverySource.UnnamedMark> unnamed = addWatermarks(sources, highest);

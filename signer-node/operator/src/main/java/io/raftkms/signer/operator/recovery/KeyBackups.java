@@ -62,7 +62,7 @@ final class KeyBackups implements AutoCloseable {
     /** @param say is told of each file that is not a key */
     void read(Path directory, Consumer<String> say) {
         SoftsignKeyFile reader = new SoftsignKeyFile(
-                SecretFile.ofThisProcess(), (file, key, none) -> passphrases.open(file, key, passphraseFile));
+                SecretFile.ofThisProcess(), (file, key, _) -> passphrases.open(file, key, passphraseFile));
         ShareBackups shares = new ShareBackups(passphrases, passphraseFile);
         for (Path file : filesIn(directory)) {
             try {
@@ -94,7 +94,7 @@ final class KeyBackups implements AutoCloseable {
         Optional<ExpandedKey> found = new SoftsignKeyFile(SecretFile.ofThisProcess()).readExpanded(file, false);
         found.ifPresent(key -> {
             try (key) {
-                scalars.computeIfAbsent(key.publicKey(), any -> key.scalar());
+                scalars.computeIfAbsent(key.publicKey(), _ -> key.scalar());
             }
         });
         return found.isPresent();
@@ -111,7 +111,7 @@ final class KeyBackups implements AutoCloseable {
             keep(SecretSeed.copyOf(seed));
             Arrays.fill(seed, (byte) 0);
         });
-        scalars.computeIfAbsent(key, any -> combined.scalar().clone());
+        scalars.computeIfAbsent(key, _ -> combined.scalar().clone());
         Arrays.fill(combined.scalar(), (byte) 0);
     }
 

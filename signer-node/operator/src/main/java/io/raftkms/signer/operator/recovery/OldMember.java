@@ -58,9 +58,9 @@ public record OldMember(String name, List<PeerAddress> addresses) {
     static List<OldMember> of(List<RecoverySource> sources, List<OldMember> added) {
         Map<String, Set<PeerAddress>> all = new LinkedHashMap<>();
         for (RecoverySource source : sources) {
-            all.computeIfAbsent(source.member(), name -> new LinkedHashSet<>());
+            all.computeIfAbsent(source.member(), _ -> new LinkedHashSet<>());
             source.members().forEach(known -> {
-                Set<PeerAddress> addresses = all.computeIfAbsent(known.id().toString(), name -> new LinkedHashSet<>());
+                Set<PeerAddress> addresses = all.computeIfAbsent(known.id().toString(), _ -> new LinkedHashSet<>());
                 addresses.add(new PeerAddress(
                         known.peerPort().host(), known.peerPort().port()));
                 addresses.add(new PeerAddress(
@@ -150,7 +150,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
                     if (record.oldClusterId().equals(lost)) {
                         found.add(new EarlierRecovery(file, record.newClusterId(), members(place)));
                     }
-                } catch (IOException | IllegalArgumentException unreadable) {
+                } catch (IOException | IllegalArgumentException _) {
                     continue;
                 }
             }
@@ -161,7 +161,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
             try (Stream<Path> all = Files.list(parent)) {
                 return all.filter(place -> Files.isRegularFile(place.resolve(RecoveryFile.NAME)))
                         .toList();
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 return List.of();
             }
         }

@@ -94,7 +94,7 @@ public record RecoverySource(
         try {
             return Files.exists(file)
                     && SavedFile.text(file).lines().map(String::strip).anyMatch(relay::equals);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return true;
         }
     }

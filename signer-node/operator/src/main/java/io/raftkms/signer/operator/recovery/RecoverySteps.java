@@ -87,7 +87,7 @@ public record RecoverySteps(
         new RecoveredChains(
                         record,
                         missingKeys,
-                        Optional.ofNullable(homes.plan().chainId()).filter(id -> !waitingRpc.isEmpty()))
+                        Optional.ofNullable(homes.plan().chainId()).filter(_ -> !waitingRpc.isEmpty()))
                 .print(out);
         out.println();
         homes.printHomes(out);

@@ -167,7 +167,7 @@ public record Remains(
                             .filter(source -> source.definitions().contains(one.bytes()))
                             .map(source -> source.path().toString())
                             .collect(Collectors.joining(", "));
-            byOrigin.computeIfAbsent(origin, any -> new ArrayList<>())
+            byOrigin.computeIfAbsent(origin, _ -> new ArrayList<>())
                     .add(one.statement().chain().id());
         }
         byOrigin.forEach((origin, ids) -> say.accept(Text.counted(ids.size(), "chain definition") + " " + origin

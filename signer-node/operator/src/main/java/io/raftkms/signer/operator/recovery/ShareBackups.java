@@ -75,7 +75,7 @@ final class ShareBackups {
     }
 
     private List<KeyShare> sharesOf(ConsensusPublicKey key) {
-        return shares.computeIfAbsent(key, any -> new ArrayList<>());
+        return shares.computeIfAbsent(key, _ -> new ArrayList<>());
     }
 
     Set<ConsensusPublicKey> keys() {

@@ -64,7 +64,7 @@ final class VoteTimes {
     }
 
     private void add(String chainId, long height, Instant at) {
-        NavigableMap<Long, Instant> heights = chains.computeIfAbsent(chainId, chain -> new TreeMap<>());
+        NavigableMap<Long, Instant> heights = chains.computeIfAbsent(chainId, _ -> new TreeMap<>());
         heights.merge(height, at, (one, other) -> one.isBefore(other) ? one : other);
         if (heights.size() > MOST_HEIGHTS) {
             heights.pollFirstEntry();

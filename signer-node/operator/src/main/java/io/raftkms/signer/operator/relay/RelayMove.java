@@ -125,7 +125,7 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
         try {
             certificate.verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException otherIssuer) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

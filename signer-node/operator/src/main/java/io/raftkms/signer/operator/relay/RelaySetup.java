@@ -92,7 +92,7 @@ public record RelaySetup(
                 seen.add("this host reaches " + port + ", but " + PlainCause.of(e));
             }
         }
-        Advice advice = seen.isEmpty() ? Advice.of(new Diagnoses(unreached, any -> false).advice(), ".") : Advice.NONE;
+        Advice advice = seen.isEmpty() ? Advice.of(new Diagnoses(unreached, _ -> false).advice(), ".") : Advice.NONE;
         unreached.forEach(diagnosis -> seen.add(diagnosis.sentence()));
         throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("\n", seen), advice);
     }

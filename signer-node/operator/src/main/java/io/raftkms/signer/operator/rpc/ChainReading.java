@@ -176,7 +176,7 @@ public final class ChainReading {
                     return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage());
                 }
             });
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

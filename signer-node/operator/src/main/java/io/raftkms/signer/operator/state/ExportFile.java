@@ -54,7 +54,7 @@ public record ExportFile(Path path, ExportFormat format) {
 
     /** Writes a file that must not exist yet. */
     public void write(ExportReport export, SecureRandom random) {
-        write(export.content(), export.sealed(), random, written -> false);
+        write(export.content(), export.sealed(), random, _ -> false);
     }
 
     private void write(byte[] content, boolean sealed, SecureRandom random, Predicate<byte[]> same) {
@@ -78,7 +78,7 @@ public record ExportFile(Path path, ExportFormat format) {
             Files.move(staged, path);
             DurableFiles.forceDirectory(path.getParent());
             return true;
-        } catch (FileAlreadyExistsException byAnotherRun) {
+        } catch (FileAlreadyExistsException _) {
             return false;
         } finally {
             Files.deleteIfExists(staged);
@@ -105,7 +105,7 @@ public record ExportFile(Path path, ExportFormat format) {
             return format.isNodeFile()
                     && Arrays.equals(
                             written, format == ExportFormat.AMINO ? expected.encodeAmino() : expected.encode());
-        } catch (FileFormatException another) {
+        } catch (FileFormatException _) {
             return false;
         }
     }

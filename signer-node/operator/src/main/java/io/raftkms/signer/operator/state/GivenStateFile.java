@@ -43,7 +43,7 @@ record GivenStateFile(Path path, byte[] content) {
                         MessageCode.STATE_FILE_DAMAGED, file + " is larger than " + MAX_FILE + " bytes");
             }
             return new GivenStateFile(file, content);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new CommandException(
                     MessageCode.FILE_MISSING,
                     file + " does not exist",

@@ -137,7 +137,7 @@ public final class MarkChange {
     private PlanReport planOfMember(PlanRequest request) {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
-                left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
+                left.filter(_ -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
         return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
     }
 

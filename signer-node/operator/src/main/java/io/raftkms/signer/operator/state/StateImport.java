@@ -180,7 +180,7 @@ public final class StateImport {
             return "last changed "
                     + DurationText.of(
                             Duration.between(changed, environment.clock().instant())) + " ago" + without;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "last changed at an unknown time" + without;
         }
     }
@@ -193,7 +193,7 @@ public final class StateImport {
                     .flatMap(signed -> CanonicalMessage.parse(signed.signBytes()))
                     .flatMap(StateImport::time)
                     .map(at -> Duration.between(at, environment.clock().instant()));
-        } catch (FileFormatException e) {
+        } catch (FileFormatException _) {
             return Optional.empty(); // refused by the member, with the reason
         }
     }

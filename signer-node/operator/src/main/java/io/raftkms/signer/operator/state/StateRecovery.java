@@ -130,7 +130,7 @@ public final class StateRecovery {
             confirm();
         }
         absentRelays().forEach(this::say);
-        return lines(chain -> true);
+        return lines(_ -> true);
     }
 
     private void confirm() {
