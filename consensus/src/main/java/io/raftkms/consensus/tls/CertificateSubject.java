@@ -22,7 +22,7 @@ public record CertificateSubject(Optional<String> commonName, List<String> organ
         try {
             LdapName name = new LdapName(certificate.getSubjectX500Principal().getName());
             List<String> commonNames = values(name, "CN");
-            Optional<String> only = commonNames.size() == 1 ? Optional.of(commonNames.get(0)) : Optional.empty();
+            Optional<String> only = commonNames.size() == 1 ? Optional.of(commonNames.getFirst()) : Optional.empty();
             List<String> organizations = new ArrayList<>(values(name, "O"));
             organizations.addAll(values(name, "OU"));
             return new CertificateSubject(only, List.copyOf(organizations));

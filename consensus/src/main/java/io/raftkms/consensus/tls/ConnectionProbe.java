@@ -201,13 +201,13 @@ public final class ConnectionProbe {
         }
         return stranger(chain)
                 .or(() -> otherMember(to, chain))
-                .or(() -> defect(chain.get(0), failure))
+                .or(() -> defect(chain.getFirst(), failure))
                 .orElseGet(this::refusal);
     }
 
     /** Empty if a trusted CA has issued the certificate to a member of this cluster. */
     private Optional<Seen> stranger(List<X509Certificate> chain) {
-        CertificateSubject subject = CertificateSubject.of(chain.get(0));
+        CertificateSubject subject = CertificateSubject.of(chain.getFirst());
         Optional<MemberId> member = subject.member();
         if (member.isEmpty()) {
             return Optional.of(new Seen(ConnectionStage.OTHER_PROGRAM));
@@ -254,13 +254,13 @@ public final class ConnectionProbe {
     }
 
     private Seen refusal() {
-        Instant until = material.get().chain().get(0).getNotAfter().toInstant();
+        Instant until = material.get().chain().getFirst().getNotAfter().toInstant();
         return new Seen(
                 ConnectionStage.CERTIFICATE_REFUSED, clock.instant().isAfter(until) ? "which expired at " + until : "");
     }
 
     private static Optional<Seen> otherMember(MemberPort to, List<X509Certificate> chain) {
-        return CertificateSubject.of(chain.get(0))
+        return CertificateSubject.of(chain.getFirst())
                 .member()
                 .filter(shown -> !to.member().orElse(shown.name()).equals(shown.name()))
                 .map(shown -> new Seen(ConnectionStage.OTHER_MEMBER, shown.name()));

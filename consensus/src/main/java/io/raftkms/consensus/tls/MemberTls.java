@@ -137,7 +137,7 @@ public final class MemberTls implements MemberCertificates {
 
     @Override
     public CertificateFacts own() {
-        return CertificateFacts.of(material.chain().get(0));
+        return CertificateFacts.of(material.chain().getFirst());
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class MemberTls implements MemberCertificates {
     public MemberId identify(SocketAddressText peerPort, Duration limit) throws IOException {
         List<MemberId> shown = new ArrayList<>();
         handshake(keys, trusting(shown::add), peerPort, limit);
-        return shown.get(0);
+        return shown.getFirst();
     }
 
     /** @param keys null to present no certificate */

@@ -228,7 +228,7 @@ public final class MemberTrust {
      */
     private boolean canReconnect() {
         return clock.instant()
-                .isBefore(material.get().chain().get(0).getNotAfter().toInstant());
+                .isBefore(material.get().chain().getFirst().getNotAfter().toInstant());
     }
 
     /**
@@ -237,7 +237,7 @@ public final class MemberTrust {
      * @throws MemberFaultException {@link MessageCode#TLS_REVOKED}
      */
     void requireNotReplaced(MemberId self, TlsMaterial own, Path certificateFile) throws MemberFaultException {
-        X509Certificate certificate = own.chain().get(0);
+        X509Certificate certificate = own.chain().getFirst();
         Optional<UsedCertificate> newer = replacement(
                         certificate, issuers.changedTo(own.authorities(), clock.instant()))
                 .map(Newest::used)
@@ -323,7 +323,7 @@ public final class MemberTrust {
 
     private void noteOwnCertificate() {
         TlsMaterial own = material.get();
-        X509Certificate certificate = own.chain().get(0);
+        X509Certificate certificate = own.chain().getFirst();
         memberOf(certificate)
                 .filter(self -> isNews(self, certificate))
                 .ifPresent(self -> newest.put(self, new Newest(UsedCertificate.of(own), clock.instant())));

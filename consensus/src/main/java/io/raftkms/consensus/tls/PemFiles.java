@@ -137,7 +137,7 @@ public final class PemFiles {
             if (keys.isEmpty()) {
                 throw invalid(file, "holds no unencrypted PKCS#8 key (BEGIN PRIVATE KEY)", null);
             }
-            return decode(file, keys.get(0));
+            return decode(file, keys.getFirst());
         } catch (IllegalArgumentException e) {
             throw invalid(file, "holds " + e.getMessage(), e);
         } finally {

@@ -52,14 +52,14 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
                             ? "it presents no CA certificate. Check that this port is the member's peer port"
                             : "its CA has a different fingerprint");
         }
-        int issuer = shown.indexOf(pinned.get(0));
-        CertificateSubject subject = CertificateSubject.of(shown.get(0));
+        int issuer = shown.indexOf(pinned.getFirst());
+        CertificateSubject subject = CertificateSubject.of(shown.getFirst());
         if (!IntStream.range(0, issuer).allMatch(i -> TlsMaterial.isSignedBy(shown.get(i), shown.get(i + 1)))
                 || subject.member().isEmpty()
                 || subject.organizations().isEmpty()) {
             throw new CertificateException("its certificate is not a member certificate issued by this CA");
         }
-        return new PinnedAuthorities(subject.organizations().get(0), pinned);
+        return new PinnedAuthorities(subject.organizations().getFirst(), pinned);
     }
 
     /** Records the presented certificates and rejects every handshake. */

@@ -99,7 +99,7 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
             return names == null
                     ? List.of()
                     : names.stream()
-                            .filter(name -> name.get(0).equals(SAN_URI))
+                            .filter(name -> name.getFirst().equals(SAN_URI))
                             .map(name -> String.valueOf(name.get(1)))
                             .filter(uri -> uri.startsWith(CHAIN))
                             .map(uri -> uri.substring(CHAIN.length()))

@@ -38,7 +38,7 @@ public final class RelayTls {
         this.material = first;
         this.clock = clock;
         this.cluster =
-                CertificateSubject.of(first.chain().get(0)).organizations().get(0);
+                CertificateSubject.of(first.chain().getFirst()).organizations().getFirst();
         this.keys = new ReplaceableKey(first);
         this.trust = new MemberTrust(cluster, () -> material, clock);
         this.members = trusting(() -> material, refused);
@@ -67,7 +67,7 @@ public final class RelayTls {
     }
 
     public RelayIdentity identity() {
-        return RelayIdentity.of(material.chain().get(0)).orElseThrow();
+        return RelayIdentity.of(material.chain().getFirst()).orElseThrow();
     }
 
     public MemberTrust trust() {

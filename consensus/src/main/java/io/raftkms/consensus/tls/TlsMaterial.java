@@ -71,7 +71,7 @@ record TlsMaterial(
     /** Like {@link #read}, for a relay, whose certificate may be self-signed. */
     static TlsMaterial readOfRelay(MemberSettings.Tls files, Instant now) throws MemberFaultException {
         return read(files, now, (checks, authorities, chain) -> {
-            if (!RelayIdentity.isSelfSigned(chain.get(0))) {
+            if (!RelayIdentity.isSelfSigned(chain.getFirst())) {
                 checks.requireIssuedBy(authorities, chain, now);
             }
             checks.requireRelay();
@@ -90,7 +90,7 @@ record TlsMaterial(
         List<X509Certificate> chain = PemFiles.certificates(files.certificate());
         PrivateKey key = PemFiles.privateKey(files.key());
         RevokedCertificates revoked = RevokedCertificates.readNextTo(files.ca());
-        CertificateChecks checks = new CertificateChecks(files.certificate(), chain.get(0));
+        CertificateChecks checks = new CertificateChecks(files.certificate(), chain.getFirst());
         checks.requireValidAt(now);
         checks.requireMatching(key, files.key());
         subject.run(checks, authorities, chain);
@@ -140,7 +140,7 @@ record TlsMaterial(
      * issuer comes first, because the other end validates the chain up to the first certificate that it trusts.
      */
     TlsMaterial showingAuthorities() {
-        X509Certificate last = chain.get(chain.size() - 1);
+        X509Certificate last = chain.getLast();
         Stream<X509Certificate> shown = authorities.stream()
                 .filter(authority -> !chain.contains(authority))
                 .sorted(Comparator.comparing(authority -> !isSignedBy(last, authority)))
@@ -180,7 +180,7 @@ record TlsMaterial(
     /** Does not contain the key. */
     @Override
     public String toString() {
-        return "TlsMaterial[" + chain.get(0).getSubjectX500Principal() + "]";
+        return "TlsMaterial[" + chain.getFirst().getSubjectX500Principal() + "]";
     }
 
     /**
@@ -305,7 +305,7 @@ record TlsMaterial(
                     return false;
                 }
                 for (List<?> name : names) {
-                    int type = (Integer) name.get(0);
+                    int type = (Integer) name.getFirst();
                     String value = String.valueOf(name.get(1));
                     if (type == SAN_DNS && value.toLowerCase(Locale.ROOT).equals(host.toLowerCase(Locale.ROOT))) {
                         return true;

@@ -43,7 +43,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
             }
             Signature signing = signature(own.key());
             signing.initSign(own.key());
-            addStatement(signing, own.chain().get(0));
+            addStatement(signing, own.chain().getFirst());
             Base64.Encoder base64 = Base64.getEncoder();
             return new UsedCertificate(
                     own.chain(),
@@ -70,7 +70,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     Instant from() {

@@ -404,7 +404,7 @@ public record Configuration(
                                 CONFIGURATION_NO_KEY,
                                 named.get() + " is not a key of chain " + chainId + "; its keys are " + listed);
             } else {
-                return Optional.of(named.orElse(candidates.get(0)));
+                return Optional.of(named.orElse(candidates.getFirst()));
             }
             return Optional.empty();
         }

@@ -368,7 +368,7 @@ final class Section {
         List<Notice> notices() {
             List<Notice> all = new ArrayList<>(notices);
             if (!unused.isEmpty()) {
-                all.add(new Notice(unused.get(0).spot(), unusedKeys()));
+                all.add(new Notice(unused.getFirst().spot(), unusedKeys()));
             }
             all.sort(Comparator.comparing(Notice::spot));
             return List.copyOf(all);

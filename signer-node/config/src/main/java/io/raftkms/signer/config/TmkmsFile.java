@@ -161,7 +161,7 @@ public final class TmkmsFile {
             throw new CommandException(Problem.failures(file, reading.problems()));
         }
         return new Chain(
-                settings.orElseThrow(), reading.tmkmsStates().get(0), nodes, List.copyOf(maxHeights), files, devices);
+                settings.orElseThrow(), reading.tmkmsStates().getFirst(), nodes, List.copyOf(maxHeights), files, devices);
     }
 
     /** A provider names chains in its own table, or in a list of keys. The name of that list differs by provider. */

@@ -238,7 +238,7 @@ final class ValueTypes {
                         ? list.reader().read(value, place)
                         : element.reader().read(value, place).map(List::of),
                 values -> values.size() == 1
-                        ? element.show().apply(values.get(0))
+                        ? element.show().apply(values.getFirst())
                         : list.show().apply(values));
     }
 

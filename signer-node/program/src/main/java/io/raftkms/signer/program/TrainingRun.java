@@ -114,7 +114,7 @@ public final class TrainingRun {
                 throw new IOException("the member of " + file + " did not start: " + said);
             }
         }
-        return files.get(0).toString();
+        return files.getFirst().toString();
     }
 
     private void startRelay(String member, int validator) throws IOException {
@@ -124,7 +124,7 @@ public final class TrainingRun {
         String invitation = repeat("cluster", "relay", "invite", RELAY, "-c", member);
         String created = command(printed("relay init ", invitation, "--out", relay.toString()));
         repeat(printed("cluster relay admit ", created, "-c", member));
-        int http = FreePorts.take(1).get(0);
+        int http = FreePorts.take(1).getFirst();
         // The relay's own port is no node, but a failed read loads the RPC client too.
         repeat(
                 "chain",

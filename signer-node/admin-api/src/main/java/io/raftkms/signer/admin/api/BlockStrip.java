@@ -41,7 +41,7 @@ public record BlockStrip(
     /** The {@link #LENGTH} blocks up to a height, or fewer on a younger chain. */
     public static BlockStrip of(String chainId, long height, LongFunction<BlockMark> markAt, long ageMs) {
         StringBuilder marks = new StringBuilder();
-        for (long below = Math.min(Math.max(height, 0), LENGTH) - 1; below >= 0; below--) {
+        for (long below = Math.clamp(height, 0, LENGTH) - 1; below >= 0; below--) {
             marks.append(markAt.apply(height - below).symbol());
         }
         return new BlockStrip(chainId, height, marks.toString(), ageMs);

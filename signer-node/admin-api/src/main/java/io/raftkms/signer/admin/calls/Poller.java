@@ -27,7 +27,7 @@ public record Poller(LongSupplier nanoTime, Sleep sleep) {
 
     /** Whether an election explains this failure. The call may have had its effect, so repeat only what is idempotent. */
     public static boolean isLeaderChange(CommandException failed) {
-        return LEADER_CHANGE.contains(failed.failures().get(0).code());
+        return LEADER_CHANGE.contains(failed.failures().getFirst().code());
     }
 
     /** Starts to wait, with the usual interval between two questions to a member. */

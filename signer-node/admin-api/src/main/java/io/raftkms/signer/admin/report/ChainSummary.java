@@ -27,11 +27,11 @@ public record ChainSummary(long signing, long total, String headline, String cau
             return because(ofNone(report), 0);
         }
         if (others.isEmpty()) {
-            String headline = signing == 1 ? chains.get(0).sentence() : "SIGNING: " + count;
+            String headline = signing == 1 ? chains.getFirst().sentence() : "SIGNING: " + count;
             return new ChainSummary(signing, signing, headline, null, null);
         }
         if (chains.size() == 1 || chains.stream().allMatch(chain -> chain.chainState() == ChainState.NO_LEADER)) {
-            return because(chains.get(0).why(), chains.size());
+            return because(chains.getFirst().why(), chains.size());
         }
         String names =
                 " on " + firstOf(others.stream().map(ChainStatus::chainId).toList());

@@ -75,7 +75,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                                 + Remedy.named("chain push --help")
                                 + ". Otherwise add --from (the member's Horcrux home) or --key (its share file) to"
                                 + " this command: ",
-                        on(lacking.get(0), Remedy.run("chain add").with(chain.id()))))
+                        on(lacking.getFirst(), Remedy.run("chain add").with(chain.id()))))
                 : Optional.empty();
     }
 

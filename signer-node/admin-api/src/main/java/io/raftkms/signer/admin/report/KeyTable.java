@@ -65,7 +65,7 @@ public final class KeyTable {
         }
         tested.forEach((key, passed) -> {
             List<String> holders = List.copyOf(passed.keySet());
-            Row row = new Row(key.get(0), key.get(1), holders, where(passed, works -> works));
+            Row row = new Row(key.getFirst(), key.get(1), holders, where(passed, works -> works));
             rows.computeIfAbsent(row.chainId(), _ -> new ArrayList<>()).add(row);
         });
         shares.keySet().forEach(key -> fitting.put(key, fit(current(key).orElseThrow())));

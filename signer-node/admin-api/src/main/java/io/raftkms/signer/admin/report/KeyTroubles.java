@@ -93,7 +93,7 @@ record KeyTroubles(ClusterReport report, ChainEvidence chain, DefinedTroubles de
     }
 
     private ChainTrouble missing() {
-        KeyReport key = chain.unsealed().get(0);
+        KeyReport key = chain.unsealed().getFirst();
         Advice supply = chain.isDefined()
                 ? defined.push()
                 : !chain.notEnrolled().isEmpty() && chain.mayBeWrong(key, report)

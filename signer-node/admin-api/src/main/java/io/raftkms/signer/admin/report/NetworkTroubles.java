@@ -187,7 +187,7 @@ final class NetworkTroubles {
                                 + names(lacking)
                                 + aside
                                 + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": ",
-                        reloads.get(0))
+                        reloads.getFirst())
                 .then(reloads.subList(1, reloads.size()))
                 .then(restart);
     }

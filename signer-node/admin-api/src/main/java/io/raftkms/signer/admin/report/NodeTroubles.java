@@ -42,7 +42,7 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
         List<HeldLink> current =
                 chain.links().stream().filter(HeldLink::current).toList();
         if (current.isEmpty()) {
-            HeldLink link = chain.links().get(0);
+            HeldLink link = chain.links().getFirst();
             return Optional.of(waiting(ProblemKind.RELAY_SILENT.because(
                     nobody(),
                     nobody() + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
@@ -60,7 +60,7 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                         .findFirst())
                 .map(this::failed)
                 .or(() -> Optional.of(waiting(ProblemKind.NODE_ABSENT.seen(
-                        nobody(), advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
+                        nobody(), advice(ReasonCode.NODE_NOT_LISTENING, current.getFirst())))));
     }
 
     /** Present if RPC shows that the nodes do not follow the chain. A node that RPC does not show may still sign. */
@@ -128,9 +128,9 @@ record NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles r
                             "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
                             OutdatedRelays.bringIn(),
                             " ",
-                            OutdatedRelays.replace(listed.get(0)))
+                            OutdatedRelays.replace(listed.getFirst()))
                     .map(Remedy::asOptional)
-                    .after(Remedy.startRelay(listed.get(0)));
+                    .after(Remedy.startRelay(listed.getFirst()));
         }
         if (chain.isDefined()) {
             return Advice.of(

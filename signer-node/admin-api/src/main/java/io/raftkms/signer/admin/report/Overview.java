@@ -50,7 +50,7 @@ public record Overview(
         Assessment cluster = report.assessment();
         List<ChainStatus> chains = cluster.expected();
         List<ProblemReport> problems = cluster.problems();
-        Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
+        Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.getFirst().severity();
         long signing = chains.stream().filter(ChainStatus::signs).count();
         // Only a leader that answers says what it reads.
         long unwatched = chains.stream()
@@ -83,7 +83,7 @@ public record Overview(
         if (chains.size() > 1) {
             return ChainSummary.count(chains);
         }
-        ChainStatus only = chains.get(0);
+        ChainStatus only = chains.getFirst();
         String verb = only.votesNil() ? " votes only for nil at " : " signs at ";
         return only.chainId() + (only.signs() ? verb + only.position() : " does not sign");
     }

@@ -173,7 +173,7 @@ public record RelayReport(
         Function<RelayReport, String> where = WHERE.stream()
                 .filter(part -> copies.stream().map(part).distinct().count() == copies.size())
                 .findFirst()
-                .orElse(WHERE.get(WHERE.size() - 1));
+                .orElse(WHERE.getLast());
         String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
         return with(address, heardMs, links, own);
     }

@@ -56,7 +56,7 @@ public final class SiteLoss {
         if (!unmet.isEmpty()) {
             throw refused(
                     "without site " + site + ", signing would stop: "
-                            + unmet.get(0).sentence(),
+                            + unmet.getFirst().sentence(),
                     "this cluster would not survive the loss of that site. Spread the members over three sites,"
                             + " and give the key or a key share to more members in other sites");
         }

@@ -81,7 +81,7 @@ final class StandbyNodes {
         return found.entrySet().stream()
                 .map(entry -> warning(entry.getKey(), entry.getValue())
                         .ofRelay(entry.getKey().relay())
-                        .ofChain(entry.getValue().size() == 1 ? entry.getValue().get(0) : null))
+                        .ofChain(entry.getValue().size() == 1 ? entry.getValue().getFirst() : null))
                 .toList();
     }
 
@@ -106,16 +106,16 @@ final class StandbyNodes {
                 .values()
                 .forEach(links -> fault(links)
                         .map(fault -> new Unfit(
-                                fault, relayOf(links.get(0)), links.get(0).nodeHost()))
+                                fault, relayOf(links.getFirst()), links.getFirst().nodeHost()))
                         .ifPresent(unfit::add));
         return unfit;
     }
 
     private List<Unfit> onOldChain() {
-        if (chain.inUse().size() != 1 || chain.inUse().get(0).lowering() == null) {
+        if (chain.inUse().size() != 1 || chain.inUse().getFirst().lowering() == null) {
             return List.of();
         }
-        long oldMark = chain.inUse().get(0).lowering().from().height();
+        long oldMark = chain.inUse().getFirst().lowering().from().height();
         // A node that is only stuck below the old mark is quiet, and RPC shows the chain above it.
         boolean rpcIsLower = chain.isWatched() && chain.observed().orElseThrow().height() < oldMark - LAG;
         boolean lowerChain = chain.withRefusals().stream()
@@ -224,6 +224,6 @@ final class StandbyNodes {
     }
 
     private static Remedy details(List<String> chains) {
-        return Remedy.run("cluster status").chain(chains.get(0)).asOptional();
+        return Remedy.run("cluster status").chain(chains.getFirst()).asOptional();
     }
 }

@@ -145,7 +145,7 @@ final class StatusWarnings {
         List<String> able = cluster.keys().signers(key);
         if (able.size() == 1 && !key.sealed()) {
             Problem alone = ProblemKind.NO_SPARE.seen(
-                    "only member " + able.get(0) + " still has the key of chain " + key.chainId()
+                    "only member " + able.getFirst() + " still has the key of chain " + key.chainId()
                             + ". If that member fails, signing stops, because a witness has no key",
                     "bring back the other members with the key, or replace them; see docs/members.md#replace-a-member");
             warnings.add(alone.ofChain(key.chainId()));

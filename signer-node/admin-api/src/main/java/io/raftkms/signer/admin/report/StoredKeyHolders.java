@@ -59,7 +59,7 @@ public record StoredKeyHolders(
 
     /** The command that gives the key, or an empty share file, to the members that lack it. */
     public Remedy push() {
-        return Remedy.run("chain push").onMember(holders.get(0));
+        return Remedy.run("chain push").onMember(holders.getFirst());
     }
 
     /** The chains report their own keys, so this is only about a key without a chain. */

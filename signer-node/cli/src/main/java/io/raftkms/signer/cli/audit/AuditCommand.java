@@ -130,7 +130,7 @@ public final class AuditCommand extends CommandGroup {
                 throw new CommandException(failures);
             }
             result.print(verdict, _ -> {});
-            return failures.get(0).code().exitCode().code();
+            return failures.getFirst().code().exitCode().code();
         }
 
         private static void print(AuditVerdict verdict, PrintWriter out) {

@@ -114,7 +114,7 @@ final class CertificateRenewCommand extends BaseCommand {
     }
 
     private void deliver(IssuedCertificate issued) {
-        CertificateFacts facts = CertificateFacts.of(issued.chain().get(0));
+        CertificateFacts facts = CertificateFacts.of(issued.chain().getFirst());
         String summary = issued.title() + ", serial number " + facts.serial() + ", valid until " + facts.until();
         if (out == null) {
             say("issued: " + summary);
@@ -124,7 +124,7 @@ final class CertificateRenewCommand extends BaseCommand {
         }
         Path file = environment.path(out);
         issued.writeTo(file);
-        String owner = CertificateSubject.of(issued.chain().get(0)).commonName().orElseThrow();
+        String owner = CertificateSubject.of(issued.chain().getFirst()).commonName().orElseThrow();
         result.print(
                 new Result(
                         file.toString(),

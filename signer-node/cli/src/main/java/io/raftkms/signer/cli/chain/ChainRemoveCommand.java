@@ -99,7 +99,7 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
         try {
             return chain.remove(request);
         } catch (CommandException failed) {
-            Failure first = failed.failures().get(0);
+            Failure first = failed.failures().getFirst();
             if (first.code() != MessageCode.MARK_UNCONFIRMED) {
                 throw failed;
             }

@@ -59,7 +59,7 @@ final class MissedText {
                     gap ? "not seen" : MissCause.ofWord(one.cause()).label());
         }
         List<String> rows = table.lines();
-        lines.addAll(List.of("", rows.get(0)));
+        lines.addAll(List.of("", rows.getFirst()));
         for (int at = 1; at < rows.size(); at++) {
             WeekReport.Incident one = report.incidents().get(at - 1);
             lines.add(rows.get(at));
@@ -89,7 +89,7 @@ final class MissedText {
         int explained = chains.size() > NAMED ? 1 : chains.size();
         chains.subList(0, explained).forEach(chain -> lines.addAll(trouble(chain.chainId(), chain.record())));
         if (explained < chains.size()) {
-            String what = chains.get(0).record().stopped()
+            String what = chains.getFirst().record().stopped()
                     ? "The record has also stopped on "
                     : "There is also a problem on ";
             String others = chains.stream()

@@ -85,7 +85,7 @@ public final class ConfigCommand extends CommandGroup {
             result.print(check.report(), out -> check.lines().forEach(out::println));
             return check.report().valid()
                     ? ExitCode.OK.code()
-                    : check.failures().get(0).code().exitCode().code();
+                    : check.failures().getFirst().code().exitCode().code();
         }
     }
 

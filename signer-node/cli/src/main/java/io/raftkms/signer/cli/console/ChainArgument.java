@@ -105,7 +105,7 @@ final class ChainArgument implements IParameterPreprocessor {
         List<String> chains = line.chains().stream().distinct().toList();
         List<String> operands = new ArrayList<>(line.operands());
         List<PositionalParamSpec> declared = command.positionalParameters();
-        boolean several = declared.get(0).isMultiValue();
+        boolean several = declared.getFirst().isMultiValue();
         if (!several) {
             requireSame(command, chains.subList(0, 1), chains);
         }

@@ -58,7 +58,7 @@ public final class CommandTree {
 
     private static int run(CommandLine.ParseResult parsed, Environment environment) {
         List<CommandLine> path = parsed.asCommandLineList();
-        CommandLine command = path.get(path.size() - 1);
+        CommandLine command = path.getLast();
         // The root has no advice, and its writer must stay the one that knows of a closed pipe.
         if (path.size() > 1) {
             DefaultConfiguration.omission(environment).ifPresent(change -> AdviceWriter.addTo(command, change));

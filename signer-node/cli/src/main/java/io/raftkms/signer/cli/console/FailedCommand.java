@@ -45,7 +45,7 @@ record FailedCommand(CommandLine command, Environment environment) {
                         .findFirst())
                 .map(ArgSpec::stringValues)
                 .filter(given -> given.size() == 1)
-                .map(given -> given.get(0));
+                .map(given -> given.getFirst());
     }
 
     /** The member's configuration that the command has used. A relay's file is of no use in a member's command. */

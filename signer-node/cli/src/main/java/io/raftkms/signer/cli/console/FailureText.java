@@ -29,7 +29,7 @@ public final class FailureText {
 
     static ExitCode print(List<Failure> failures, Throwable failure, PrintWriter err, boolean verbose) {
         if (failures.size() == 1) {
-            printOne(failures.get(0), err);
+            printOne(failures.getFirst(), err);
         } else {
             printAll(failures.subList(0, Math.min(failures.size(), MOST_SHOWN)), err);
             String rest = failures.size() > MOST_SHOWN ? ", of which the first " + MOST_SHOWN + " are shown" : "";
@@ -39,7 +39,7 @@ public final class FailureText {
             failure.printStackTrace(err);
         }
         err.flush();
-        return failures.get(0).code().exitCode();
+        return failures.getFirst().code().exitCode();
     }
 
     static List<Failure> failures(Throwable failure) {

@@ -69,7 +69,7 @@ public final class DoctorCommand extends BaseCommand implements ReadsAsCaller {
         for (Finding finding :
                 findings.stream().sorted(Comparator.comparing(Finding::level)).toList()) {
             List<String> lines = finding.text().lines().toList();
-            table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.get(0));
+            table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.getFirst());
             lines.stream().skip(1).forEach(more -> table.row("", "", more));
             if (finding.fix() != null) {
                 table.row("", "", "to do: " + finding.fix());

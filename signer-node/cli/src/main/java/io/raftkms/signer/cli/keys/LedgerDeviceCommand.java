@@ -91,7 +91,7 @@ public final class LedgerDeviceCommand extends CommandGroup {
                         "Use -c to pass a configuration with exactly one Ledger. For an example, see"
                                 + " docs/keys.md.");
             }
-            return keys.get(0);
+            return keys.getFirst();
         }
     }
 }

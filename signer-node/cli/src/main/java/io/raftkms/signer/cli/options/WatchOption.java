@@ -145,7 +145,7 @@ public final class WatchOption {
 
     /** The arguments that name only the first node. */
     public String firstNodeArguments() {
-        return " --rpc " + Text.shellWord(rpc.get(0)) + ca.arguments();
+        return " --rpc " + Text.shellWord(rpc.getFirst()) + ca.arguments();
     }
 
     private List<NodeRpc> nodes() {

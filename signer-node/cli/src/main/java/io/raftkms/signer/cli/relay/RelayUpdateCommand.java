@@ -89,7 +89,7 @@ public final class RelayUpdateCommand extends BaseCommand {
             err().println("Starting a new process beside the running relay.");
             return client.call(RelayRoute.UPDATE, new RelayUpdateRequest(OwnProgram.launcher()), READY);
         } catch (CommandException failed) {
-            throw failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING
+            throw failed.failures().getFirst().code() == MessageCode.MEMBER_NOT_RUNNING
                     ? RelayFiles.notRunning(relay)
                     : failed;
         }

@@ -47,7 +47,7 @@ final class BlockRows {
         int heights = strips.stream()
                 .mapToInt(strip -> Long.toString(strip.height()).length())
                 .reduce(HEIGHT.length(), Math::max);
-        return Math.max(FEWEST_BLOCKS, Math.min(MOST_BLOCKS, WIDTH - ids - heights - SPACES));
+        return Math.clamp(WIDTH - ids - heights - SPACES, FEWEST_BLOCKS, MOST_BLOCKS);
     }
 
     private static String marks(BlockStrip strip, int length) {

@@ -31,7 +31,7 @@ final class ChainTable {
                     chain.nodes().isEmpty() ? null : String.join(",", chain.nodes()));
         }
         List<String> rows = table.lines();
-        List<String> lines = new ArrayList<>(List.of(rows.get(0)));
+        List<String> lines = new ArrayList<>(List.of(rows.getFirst()));
         for (int i = 0; i < chains.size(); i++) {
             ChainStatus chain = chains.get(i);
             lines.add(rows.get(i + 1));

@@ -76,8 +76,8 @@ final class OverviewText {
     }
 
     private boolean losesVotes(List<ProblemReport> group) {
-        ChainStatus chain = chains.get(group.get(0).chainId());
-        return chain == null ? group.get(0).severity() == Verdict.DOWN : chain.losesVotes();
+        ChainStatus chain = chains.get(group.getFirst().chainId());
+        return chain == null ? group.getFirst().severity() == Verdict.DOWN : chain.losesVotes();
     }
 
     private static int rows(List<String> lines) {
@@ -93,7 +93,7 @@ final class OverviewText {
     }
 
     private List<String> block(List<ProblemReport> group) {
-        ProblemReport first = group.get(0);
+        ProblemReport first = group.getFirst();
         List<String> lines = new ArrayList<>(List.of(""));
         if (first.chainId() == null) {
             lines.addAll(wrapped("", title(first)));
@@ -118,11 +118,11 @@ final class OverviewText {
 
     private String brief(List<ProblemReport> group) {
         String more = group.size() == 1 ? "" : " (and " + (group.size() - 1) + " more)";
-        String title = title(group.get(0));
+        String title = title(group.getFirst());
         int room = WIDTH - more.length();
         return (title.length() <= room
                         ? title
-                        : Paragraph.wrap(title, room - 4, "", "").get(0) + " ...")
+                        : Paragraph.wrap(title, room - 4, "", "").getFirst() + " ...")
                 + more;
     }
 
@@ -132,11 +132,11 @@ final class OverviewText {
         String separator = ": ";
         List<String> names = group.stream()
                 .skip(1)
-                .flatMap(other -> name(other.subject(), group.get(0).subject()).stream())
+                .flatMap(other -> name(other.subject(), group.getFirst().subject()).stream())
                 .distinct()
                 .toList();
         // Problems that differ in several subjects, such as relay and member, cannot each be named by one word.
-        if (group.get(0).chainId() == null && names.size() < group.size() - 1) {
+        if (group.getFirst().chainId() == null && names.size() < group.size() - 1) {
             return line.toString();
         }
         for (String name : names) {

@@ -64,7 +64,7 @@ public final class TopCommand extends BaseCommand {
                 try {
                     page = page(connection);
                 } catch (CommandException failed) {
-                    Failure failure = failed.failures().get(0);
+                    Failure failure = failed.failures().getFirst();
                     page = List.of(
                             "UNKNOWN: this member does not answer: " + failure.adviceOrGeneral(),
                             failure.code() + " " + failure.detail());

@@ -221,7 +221,7 @@ public final class FileServer {
         }
         switch (request.verb()) {
             case READ -> {
-                byte[] buffer = new byte[(int) Math.max(0, Math.min(request.number(), FileMessage.MAX_BYTES))];
+                byte[] buffer = new byte[Math.clamp(request.number(), 0, FileMessage.MAX_BYTES)];
                 int read = file.read(ByteBuffer.wrap(buffer));
                 byte[] content = Arrays.copyOf(buffer, Math.max(read, 0));
                 Arrays.fill(buffer, (byte) 0);

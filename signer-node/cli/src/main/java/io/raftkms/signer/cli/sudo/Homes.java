@@ -45,7 +45,7 @@ record Homes(Caller caller, Optional<Path> packaged) {
 
     /** The user who owns all of these directories and can reach them. */
     Optional<Inode> commonOwner(List<Path> directories) {
-        return ownerOf(directories.get(0))
+        return ownerOf(directories.getFirst())
                 .filter(owner -> directories.stream()
                         .allMatch(directory -> ownerOf(directory)
                                         .filter(other -> other.uid() == owner.uid())

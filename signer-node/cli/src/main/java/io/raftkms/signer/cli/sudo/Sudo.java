@@ -50,7 +50,7 @@ public final class Sudo {
         IExecutionStrategy run = program.getExecutionStrategy();
         program.setExecutionStrategy(parsed -> {
             List<CommandLine> path = parsed.asCommandLineList();
-            CommandLine command = path.get(path.size() - 1);
+            CommandLine command = path.getLast();
             if (asksForHelp(parsed)) {
                 return run.execute(parsed);
             }

@@ -107,7 +107,7 @@ public final class AdminServer implements AutoCloseable {
         try {
             return bind.applyAsInt(listen.port());
         } catch (CommandException failed) {
-            if (chosen || failed.failures().get(0).code() != MessageCode.PORT_IN_USE) {
+            if (chosen || failed.failures().getFirst().code() != MessageCode.PORT_IN_USE) {
                 throw failed;
             }
             int free = bind.applyAsInt(0);

@@ -154,7 +154,7 @@ public final class ExitCommands implements RouteGroup {
                 if (failure == null) {
                     FinalState signed = FinalState.read(
                                     key, List.of(new ExitRequest.File("the export", exported.content())))
-                            .get(0);
+                            .getFirst();
                     return report(rule, Optional.of(FinalState.highest(List.of(state.get(), signed))));
                 }
                 // Members close the key of a removed chain. The position alone is safe.

@@ -325,7 +325,7 @@ public final class LedgerCommands implements RouteGroup {
                 .filter(key -> fitting.size() == 1 || !DefinedChain.isPrepared(member.ledger(), key))
                 .toList();
         if (inUse.size() == 1) {
-            return inUse.get(0);
+            return inUse.getFirst();
         }
         if (fitting.isEmpty() && publicKey != null) {
             throw new CommandException(

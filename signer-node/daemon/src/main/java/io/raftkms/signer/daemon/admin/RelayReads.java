@@ -34,7 +34,7 @@ public final class RelayReads implements RouteGroup {
         }
         RpcQuestion question =
                 Arguments.usage(() -> RpcQuestion.of(request.method(), request.height(), request.page()));
-        Duration limit = Duration.ofMillis(Math.max(0, Math.min(request.limitMs(), NodeRpc.CALL.toMillis())));
+        Duration limit = Duration.ofMillis(Math.clamp(request.limitMs(), 0, NodeRpc.CALL.toMillis()));
         return relays.ask(new RelayPort(request.relay(), request.port()), request.chainId(), question, limit)
                 .handle((reply, failure) -> failure == null
                         ? new RelayReadReport(reply.status(), reply.body(), null, null)

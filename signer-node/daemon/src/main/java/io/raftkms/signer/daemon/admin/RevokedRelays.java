@@ -162,7 +162,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
             lastFailure = "";
             return true;
         } catch (CommandException failed) {
-            String why = failed.failures().get(0).detail();
+            String why = failed.failures().getFirst().detail();
             if (!why.equals(lastFailure)) {
                 LOG.error("cannot store the revoked relays that member {} has sent: {}", caller.name(), why);
             }

@@ -116,7 +116,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 .thenCompose(refusals -> {
                     if (!refusals.isEmpty()) {
                         throw SiteLoss.refused(
-                                refusals.get(0),
+                                refusals.getFirst(),
                                 "no member was silenced; fix the cause, and try again in " + KEPT_FREE.toSeconds()
                                         + " s");
                     }

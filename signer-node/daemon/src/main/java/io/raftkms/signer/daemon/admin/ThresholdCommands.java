@@ -157,7 +157,7 @@ public final class ThresholdCommands implements RouteGroup {
                     throw e;
                 }
                 chainsByReason
-                        .computeIfAbsent(refused.failures().get(0).detail(), _ -> new ArrayList<>())
+                        .computeIfAbsent(refused.failures().getFirst().detail(), _ -> new ArrayList<>())
                         .add(
                                 key.chainId()
                                                 .equals(ConsensusAddress.of(key.publicKey())

@@ -64,7 +64,7 @@ public record AuditTail(
             if (files.isEmpty()) {
                 return -1;
             }
-            Path newest = files.get(files.size() - 1).path();
+            Path newest = files.getLast().path();
             try (RandomAccessFile file = new RandomAccessFile(newest.toFile(), "r")) {
                 byte[] end = new byte[(int) Math.min(file.length(), 2L * AuditLine.MAX_BYTES)];
                 file.seek(file.length() - end.length);

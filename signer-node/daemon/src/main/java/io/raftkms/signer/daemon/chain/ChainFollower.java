@@ -630,7 +630,7 @@ final class ChainFollower {
                                         .seen(
                                                 onlyOwnNodes(),
                                                 Advice.of("That node cannot confirm a mark. ", RpcRepair.of(settings)))
-                                        .ofRelay(settings.relays().get(0).relay())
+                                        .ofRelay(settings.relays().getFirst().relay())
                                 : kind.seen(notCompared(why), repair())));
         if (state.hasLaggedLong()) {
             found.add(ProblemKind.COMMIT_CHECK_LAGS.seen(

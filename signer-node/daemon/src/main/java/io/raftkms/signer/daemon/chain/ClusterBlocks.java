@@ -83,7 +83,7 @@ public final class ClusterBlocks {
         List<BlockStrip> newestFirst = strips.stream()
                 .sorted(Comparator.comparingLong(BlockStrip::ageMs))
                 .toList();
-        BlockStrip newest = newestFirst.get(0);
+        BlockStrip newest = newestFirst.getFirst();
         long height = newest.ageMs() > OVERDUE.toMillis()
                 ? Math.max(newest.height(), signedHeight - UNFINISHED_HEIGHTS)
                 : newest.height();

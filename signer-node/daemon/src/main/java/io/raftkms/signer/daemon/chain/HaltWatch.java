@@ -331,7 +331,7 @@ final class HaltWatch {
         List<Duration> intervals = intervals();
         Duration usual = usual();
         return intervals.size() >= FEWEST_INTERVALS
-                && intervals.get(intervals.size() - 1).compareTo(usual.multipliedBy(REGULAR)) <= 0
+                && intervals.getLast().compareTo(usual.multipliedBy(REGULAR)) <= 0
                 && hasPassed(quietSince, HaltRule.overdueAfter(usual));
     }
 

@@ -214,9 +214,9 @@ public final class MarkConfirmations {
             return markMayMove(state);
         }
         List<Instant> times = votes.stream().map(CanonicalVote::timestamp).toList();
-        Instant last = times.get(times.size() - 1);
+        Instant last = times.getLast();
         Duration unused = Duration.between(last, clock.instant());
-        return unused.compareTo(Duration.between(times.get(0), last)) < 0 && unused.compareTo(MOST_IN_USE) < 0;
+        return unused.compareTo(Duration.between(times.getFirst(), last)) < 0 && unused.compareTo(MOST_IN_USE) < 0;
     }
 
     /** Votes without a time do not show when the key was last used, so this member watches the mark itself. */

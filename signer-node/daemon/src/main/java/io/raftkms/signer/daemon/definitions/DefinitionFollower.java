@@ -287,7 +287,7 @@ final class DefinitionFollower implements AutoCloseable {
             SignedDefinition again = writer.signAgain(accepted.find(name).orElseThrow(), signer);
             if (trust.distrust(again).isPresent()
                     || !writer.send(List.of(again.replacing(judgedIndex(name))))
-                            .get(0)
+                            .getFirst()
                             .taken()) {
                 return;
             }

@@ -379,7 +379,7 @@ public final class KeyReceiver {
                 file.path().toString(),
                 false,
                 file.threshold(),
-                shares.isEmpty() ? 0 : shares.get(0).index(),
+                shares.isEmpty() ? 0 : shares.getFirst().index(),
                 shares.stream().map(KeyReceiver::hex).toList(),
                 splitId,
                 null);

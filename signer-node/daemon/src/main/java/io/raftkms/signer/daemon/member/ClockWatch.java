@@ -115,7 +115,7 @@ final class ClockWatch {
     private static Optional<Instant> validFrom(Path certificate) {
         try {
             return Optional.of(
-                    PemFiles.certificates(certificate).get(0).getNotBefore().toInstant());
+                    PemFiles.certificates(certificate).getFirst().getNotBefore().toInstant());
         } catch (MemberFaultException _) {
             return Optional.empty(); // the start itself says why
         }

@@ -201,7 +201,7 @@ final class RelayCalls {
         }
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {
-            warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others use" : " uses")
+            warnings.add("chain " + withheld.getFirst() + (withheld.size() > 1 ? " and others use" : " uses")
                     + " this relay, but the relay's key is not admitted. To get the command that admits the key, go"
                     + " to the relay's host and run " + Remedy.named("config check") + " on relay.toml");
         }

@@ -122,7 +122,7 @@ public final class LinkMetrics implements LinkEvents {
     /** Drops every series of these chains from the registry. */
     public void removeChains(Set<String> chains) {
         registry.removeChains(chains);
-        seen.removeIf(link -> chains.contains(link.get(0)));
+        seen.removeIf(link -> chains.contains(link.getFirst()));
         chains.forEach(chain -> KINDS.forEach(kind -> signatures.remove(chain, kind)));
     }
 
@@ -174,6 +174,6 @@ public final class LinkMetrics implements LinkEvents {
                         .map(error -> List.of(link.id().chainId(), error.code().word()))
                         .stream())
                 .collect(Collectors.groupingBy(labels -> labels, Collectors.counting()))
-                .forEach((labels, count) -> readings.add(count, labels.get(0), labels.get(1)));
+                .forEach((labels, count) -> readings.add(count, labels.getFirst(), labels.get(1)));
     }
 }

@@ -101,7 +101,7 @@ public final class SignerMetrics implements LinkEvents {
     /** What became of the guesses that this member has made since its start, by chain. */
     public Map<String, Map<GuessResult, Long>> guesses() {
         List<String> guessed = registry.series(MetricFamily.GUESSES).stream()
-                .map(series -> series.values().get(0))
+                .map(series -> series.values().getFirst())
                 .toList();
         return guessed.stream()
                 .collect(Collectors.toMap(

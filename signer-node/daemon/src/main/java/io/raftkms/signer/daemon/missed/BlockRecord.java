@@ -67,7 +67,7 @@ final class BlockRecord {
     }
 
     Optional<BlockPage> last() {
-        return pages.isEmpty() ? Optional.empty() : Optional.of(pages.get(pages.size() - 1));
+        return pages.isEmpty() ? Optional.empty() : Optional.of(pages.getLast());
     }
 
     /** The parts of a range for which there is no page. */

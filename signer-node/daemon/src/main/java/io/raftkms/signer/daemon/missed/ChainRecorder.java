@@ -166,7 +166,7 @@ final class ChainRecorder {
             if (read.isEmpty() || !sources.mayAsk()) {
                 return;
             }
-            resume(read.get(0));
+            resume(read.getFirst());
         }
         read.forEach(this::offer);
         takeInOrder();
@@ -365,7 +365,7 @@ final class ChainRecorder {
             return;
         }
         long from =
-                Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height();
+                Objects.requireNonNullElse(earlier.peekFirst(), blocks.getFirst()).height();
         long sinceMs = rolledBackMs.isPresent() ? rolledBackMs.getAsLong() + readOffsetMs : Long.MIN_VALUE;
         MissEvidence evidence = new MissEvidence(sources.observe(from), sinceMs);
         askedMs = nowMs.getAsLong();
@@ -453,9 +453,9 @@ final class ChainRecorder {
                 misses.stream().filter(miss -> miss.seen() == null).toList());
         return new BlockPage(
                 chainId,
-                blocks.get(0).block().height(),
+                blocks.getFirst().block().height(),
                 marks.toString(),
-                blocks.get(blocks.size() - 1).block().timeMs(),
+                blocks.getLast().block().timeMs(),
                 Stream.concat(misses.stream().filter(miss -> miss.seen() != null), brief.stream())
                         .toList());
     }

@@ -51,7 +51,7 @@ final class ChainWeek {
     }
 
     private @Nullable Stretch last() {
-        return stretches.isEmpty() ? null : stretches.get(stretches.size() - 1);
+        return stretches.isEmpty() ? null : stretches.getLast();
     }
 
     /** Adds the blocks that follow the newest one. */
@@ -133,7 +133,7 @@ final class ChainWeek {
     /** Keeps one earlier stretch, which shows where a gap begins, or when the record stopped. */
     void forgetBefore(long sinceMs) {
         while (stretches.size() > 1 && stretches.get(1).endMs() < sinceMs) {
-            stretches.remove(0);
+            stretches.removeFirst();
         }
     }
 
@@ -277,12 +277,12 @@ final class ChainWeek {
             List<MissRun> small = alike.stream()
                     .filter(run -> run.scattered() || run.slight())
                     .toList();
-            if (small.size() <= (alike.get(0).scattered() ? 1 : MOST_SLIGHT)) {
+            if (small.size() <= (alike.getFirst().scattered() ? 1 : MOST_SLIGHT)) {
                 small = alike.subList(0, ended.size() > MOST_RUNS ? (alike.size() + 1) / 2 : 0);
             }
             if (small.size() > 1) {
                 ended.removeAll(small);
-                ended.add(0, small.stream().reduce(MissRun::scatteredWith).orElseThrow());
+                ended.addFirst(small.stream().reduce(MissRun::scatteredWith).orElseThrow());
             }
         }
     }

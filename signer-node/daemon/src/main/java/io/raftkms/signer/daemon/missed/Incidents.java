@@ -149,7 +149,7 @@ final class Incidents {
         List<WeekReport.Incident> rows = new ArrayList<>();
         for (List<Group> day : rest.values()) {
             // Every validator has a vote left out now and then.
-            boolean usual = day.get(0).sum.cause().equals(MissCause.NOT_INCLUDED.word());
+            boolean usual = day.getFirst().sum.cause().equals(MissCause.NOT_INCLUDED.word());
             if (day.size() > (usual ? 1 : SLIGHT_IN_A_DAY) || day.stream().anyMatch(group -> group.sum.scattered())) {
                 rows.add(row(day.stream().flatMap(group -> group.hits.stream()).toList(), true));
             } else {
@@ -215,7 +215,7 @@ final class Incidents {
     private static Account account(List<Hit> hits) {
         List<MissRun> runs = hits.stream().map(Hit::run).toList();
         MissRun sum = runs.stream().reduce(MissRun::plus).orElseThrow();
-        String cause = ranked(runs, run -> Stream.of(run.cause())).get(0);
+        String cause = ranked(runs, run -> Stream.of(run.cause())).getFirst();
         List<MissRun> main =
                 runs.stream().filter(run -> run.cause().equals(cause)).toList();
         List<String> reasons = ranked(main, run -> run.reasons().stream());
@@ -271,7 +271,7 @@ final class Incidents {
         long lead = runs.stream()
                 .mapToLong(run -> word.apply(run).findAny().isPresent() ? run.size() : -run.size())
                 .sum();
-        return words.size() == 1 && lead > 0 ? words.get(0) : null;
+        return words.size() == 1 && lead > 0 ? words.getFirst() : null;
     }
 
     static String time(long ms) {

@@ -123,7 +123,7 @@ final class JournalStore {
                                 chain.delays().stream(),
                                 ofProcesses.values().stream().flatMap(Deque::stream))
                         .filter(one ->
-                                !wanted.isEmpty() && one.toMs() >= wanted.get(0).arrivedMs() && one.fromMs() <= untilMs)
+                                !wanted.isEmpty() && one.toMs() >= wanted.getFirst().arrivedMs() && one.fromMs() <= untilMs)
                         .toList());
     }
 }

@@ -159,7 +159,7 @@ final class MissJudge {
         long end = pace.dueMs(block);
         long begin = before.map(one -> Math.min(end, pace.dueMs(one) + pace.blockMs()))
                 .orElse(end);
-        Asked first = proposals.get(0);
+        Asked first = proposals.getFirst();
         return Optional.of(new Missing(
                 block,
                 first.key(),
@@ -401,7 +401,7 @@ final class MissJudge {
             if (needed.isEmpty()) {
                 return MissFinding.of(MissReason.DID_NOT_ASK);
             }
-            boolean late = needed.get(0).arrivedMs() > window.fromMs() + graceMs || needed.size() == 1;
+            boolean late = needed.getFirst().arrivedMs() > window.fromMs() + graceMs || needed.size() == 1;
             return MissFinding.of(late ? MissReason.ASKED_LATE : MissReason.SIGNATURE_UNUSED);
         }
 

@@ -114,7 +114,7 @@ final class WeekReports {
                     .toList();
             List<MissRun> runs = week.runs(sinceMs);
             for (MissRun run : runs) {
-                Stretch last = stretches.get(stretches.size() - 1);
+                Stretch last = stretches.getLast();
                 boolean atEnd = run.blocks() > 0 && run.to() == last.to() && run.endMs() >= last.startMs();
                 hits.add(new Incidents.Hit(id, run, atEnd && state.state().equals(RecordState.CURRENT)));
             }
@@ -123,7 +123,7 @@ final class WeekReports {
                     state,
                     stretches.isEmpty()
                             ? null
-                            : Incidents.time(Math.max(sinceMs, stretches.get(0).startMs())),
+                            : Incidents.time(Math.max(sinceMs, stretches.getFirst().startMs())),
                     stretches.stream().mapToLong(Stretch::voted).sum(),
                     stretches.stream().mapToLong(Stretch::missed).sum(),
                     runs.stream().mapToLong(MissRun::proposals).sum(),
@@ -171,6 +171,6 @@ final class WeekReports {
     }
 
     private static int period(long ms, long sinceMs) {
-        return (int) Math.max(0, Math.min(PERIODS - 1, (ms - sinceMs) / PERIOD_MS));
+        return Math.clamp((ms - sinceMs) / PERIOD_MS, 0, PERIODS - 1);
     }
 }

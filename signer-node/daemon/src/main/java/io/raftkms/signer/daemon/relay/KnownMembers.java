@@ -344,10 +344,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                         contact.said().hearsLeader() && contact.said().chains() != null)
                 .toList();
         List<ToRelay> informed = sources.stream().map(MemberContact::said).toList();
-        if (informed.isEmpty() || informed.get(0).chains().equals(chains)) {
+        if (informed.isEmpty() || informed.getFirst().chains().equals(chains)) {
             return;
         }
-        ToRelay first = informed.get(0);
+        ToRelay first = informed.getFirst();
         boolean agree = informed.stream().allMatch(said -> said.chains().equals(first.chains()));
         boolean onlyAdds = Set.copyOf(first.chains()).containsAll(chains);
         // relay.toml can name a member under a second address.
@@ -388,7 +388,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                 .toList();
         Set<RelayTarget> order = new LinkedHashSet<>();
         able.stream()
-                .filter(one -> able.get(0).leads() && one.isMuchNearerThan(able.get(0)))
+                .filter(one -> able.getFirst().leads() && one.isMuchNearerThan(able.getFirst()))
                 .findFirst()
                 .ifPresent(order::add);
         order.addAll(able);

@@ -179,7 +179,7 @@ final class LinkKeys {
             otherNetwork |= learnNetwork(validator.chainId());
             List<RelayKey> fitting = fitting(validator);
             if (fitting.size() == 1) {
-                ConsensusPublicKey key = fitting.get(0).id().publicKey();
+                ConsensusPublicKey key = fitting.getFirst().id().publicKey();
                 if (!key.equals(keys.put(KnownMembers.linkOf(validator), key))) {
                     LOG.info(
                             "[{}] the validator's address is {}",

@@ -86,7 +86,7 @@ public final class Successor {
             return whyNotReady(old.get(RelayRoute.STATE), relay.state());
         } catch (CommandException failed) {
             // If the old process has crashed, the nodes have only this one.
-            return failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING
+            return failed.failures().getFirst().code() == MessageCode.MEMBER_NOT_RUNNING
                     ? Optional.empty()
                     : Optional.of("it cannot ask the running relay: " + failed.getMessage());
         }

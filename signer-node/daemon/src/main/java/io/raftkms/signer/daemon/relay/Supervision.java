@@ -98,7 +98,7 @@ record Supervision(
 
     /** The children of a wrapper inherit the socket, and so can a container, but systemd may ignore their messages. */
     private boolean systemdFollows() {
-        ListedProcess relay = lineage.get(0);
+        ListedProcess relay = lineage.getFirst();
         boolean childOfSystemd = lineage.size() > 1 ? lineage.get(1).name().equals(SYSTEMD) : relay.parent() == 1;
         // systemd names the main process since version 248.
         boolean main = variables.containsKey(MAIN_PROCESS)
@@ -132,7 +132,7 @@ record Supervision(
 
     /** A container that boots systemd behaves like a host. A machine whose first process is a script ends with that script. */
     private boolean isOnHost() {
-        ListedProcess top = lineage.get(lineage.size() - 1);
+        ListedProcess top = lineage.getLast();
         String init = top.id() == 1 ? top.name() : "";
         return init.equals(SYSTEMD) || (hostProcesses && !SHELLS.contains(init));
     }
@@ -140,7 +140,7 @@ record Supervision(
     private boolean wasStartedByHand() {
         List<String> names = lineage.stream().skip(1).map(ListedProcess::name).toList();
         boolean allRead = lineage.stream().anyMatch(process -> process.parent() == 1);
-        boolean detached = lineage.get(0).parent() == 1;
+        boolean detached = lineage.getFirst().parent() == 1;
         return allRead
                 && names.stream().noneMatch(SUPERVISORS::contains)
                 && (detached || names.stream().anyMatch(name -> SHELLS.contains(name) || STARTERS.contains(name)));

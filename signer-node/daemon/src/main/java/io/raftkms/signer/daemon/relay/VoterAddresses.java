@@ -58,7 +58,7 @@ final class VoterAddresses {
         }
         Set<SocketAddressText> named = new LinkedHashSet<>(before);
         lists.forEach(named::addAll);
-        Set<SocketAddressText> voters = new LinkedHashSet<>(lists.get(0));
+        Set<SocketAddressText> voters = new LinkedHashSet<>(lists.getFirst());
         for (SocketAddressText address : named) {
             long listing = lists.stream().filter(list -> list.contains(address)).count();
             boolean learned = before.size() > 1

@@ -240,7 +240,7 @@ public final class BenchCommand extends NodeCommand {
     }
 
     private int runOne(Observer observer) throws IOException, InterruptedException {
-        String address = addresses().get(0);
+        String address = addresses().getFirst();
         FirstSignature first = new FirstSignature(observer);
         try (SimulatedValidator validator =
                 new SimulatedValidator(settings("bench", address), first, environment.random(), environment.clock())) {
@@ -290,7 +290,7 @@ public final class BenchCommand extends NodeCommand {
         if (given.size() == nodes) {
             return given.stream().distinct().count() == nodes ? Optional.of(given) : Optional.empty();
         }
-        Optional<ValidatorAddress> first = ValidatorAddress.parse(given.get(0), directory);
+        Optional<ValidatorAddress> first = ValidatorAddress.parse(given.getFirst(), directory);
         if (given.size() != 1
                 || first.isEmpty()
                 || !(first.get() instanceof ValidatorAddress.Tcp tcp)

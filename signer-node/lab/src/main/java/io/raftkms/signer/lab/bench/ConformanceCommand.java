@@ -135,7 +135,7 @@ public final class ConformanceCommand extends NodeCommand {
     }
 
     private ConformanceReport examine(List<SimulatedValidator> nodes) throws InterruptedException {
-        byte[] publicKey = nodes.get(0).publicKey().bytes().toByteArray();
+        byte[] publicKey = nodes.getFirst().publicKey().bytes().toByteArray();
         throwAway.confirm(
                 "This test requests more than 100 heights on chain " + chainId + ", starting at height " + firstHeight
                         + ", and includes conflicting requests.",
@@ -154,9 +154,9 @@ public final class ConformanceCommand extends NodeCommand {
                 chainId,
                 node.dialect().toString(),
                 node.network().name(),
-                nodes.get(0).wantsExtensions(),
+                nodes.getFirst().wantsExtensions(),
                 listen,
-                nodes.get(0).publicKey().hex(),
+                nodes.getFirst().publicKey().hex(),
                 firstHeight,
                 list.heights(),
                 raftkms,

@@ -45,7 +45,7 @@ final class DemoSetup {
 
         // The default port may belong to a real relay on this host.
         Path file = home.resolve(RelayConfiguration.FILE_NAME);
-        String http = "http = \"127.0.0.1:" + FreePorts.take(1).get(0) + "\"";
+        String http = "http = \"127.0.0.1:" + FreePorts.take(1).getFirst() + "\"";
         Files.writeString(
                 file,
                 Files.readString(file)

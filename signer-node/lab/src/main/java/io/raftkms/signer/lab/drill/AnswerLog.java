@@ -109,7 +109,7 @@ final class AnswerLog {
     @Nullable
     Long pauseMs(long fromNanos, Duration usualGap) {
         List<Seen> since = since(fromNanos);
-        if (since.stream().noneMatch(Seen::signed) || followsUnseen(since.get(0))) {
+        if (since.stream().noneMatch(Seen::signed) || followsUnseen(since.getFirst())) {
             return null;
         }
         long answer =

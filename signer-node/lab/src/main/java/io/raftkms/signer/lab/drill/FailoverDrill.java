@@ -156,7 +156,7 @@ final class FailoverDrill {
                 if (done.isEmpty()) {
                     throw failed;
                 }
-                toDo = failed.failures().get(0).detail();
+                toDo = failed.failures().getFirst().detail();
             }
         }
         DrillReport.Load seen = load == null ? null : load.stop();
@@ -210,7 +210,7 @@ final class FailoverDrill {
             }
             return true;
         } catch (CommandException failed) {
-            if (leader.isEmpty() && failed.failures().get(0).code() == MessageCode.NOT_THE_LEADER) {
+            if (leader.isEmpty() && failed.failures().getFirst().code() == MessageCode.NOT_THE_LEADER) {
                 return false;
             }
             throw failed;

@@ -161,7 +161,7 @@ final class LocalMembers implements AutoCloseable {
         try {
             return Optional.of(question.apply(client));
         } catch (CommandException gone) {
-            if (NO_ANSWER.contains(gone.failures().get(0).code())) {
+            if (NO_ANSWER.contains(gone.failures().getFirst().code())) {
                 return Optional.empty();
             }
             throw gone;

@@ -69,7 +69,7 @@ public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
                         .toList();
             } while (behind.stream().anyMatch(host -> cutOff.test(host) || !allowAbsent) && wait.again());
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+            if (failed.failures().getFirst().code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw failed;
             }
             decide(List.of(), List.of("the other hosts, because this member is not running"));
@@ -125,7 +125,7 @@ public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
         List<CertificateFacts> old = AuthorityChange.replacedBy(newest, trusted);
         List<String> steps = new ArrayList<>();
         if (!old.isEmpty()) {
-            add(steps, "not ready for the new CA: ", change.notReadyFor(newest, old.get(0)));
+            add(steps, "not ready for the new CA: ", change.notReadyFor(newest, old.getFirst()));
             add(steps, "no certificate from the new CA yet: ", change.stillNeeding(old));
         }
         if (steps.isEmpty() && (!old.isEmpty() || trusted.size() == 1)) {

@@ -102,7 +102,7 @@ public abstract sealed class TlsHome {
         X509Certificate next;
         try {
             // The other certificates are its predecessors, which must not come back.
-            next = input.read().authorities().get(0);
+            next = input.read().authorities().getFirst();
             requireSuccessor(next, authorities.read(), clusterId());
         } catch (UnusableMaterialException e) {
             throw new CommandException(
@@ -146,7 +146,7 @@ public abstract sealed class TlsHome {
         try {
             return Optional.of(askToReload());
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
+            if (failed.failures().getFirst().code() == MessageCode.MEMBER_NOT_RUNNING) {
                 return Optional.empty();
             }
             err.println("The file was installed, but the running " + kind + " refused to load it. The " + kind
@@ -244,7 +244,7 @@ public abstract sealed class TlsHome {
                 return StartWait.of(configuration, environment.poller(), err)
                         .call(() -> client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD));
             } catch (CommandException failed) {
-                if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+                if (failed.failures().getFirst().code() != MessageCode.MEMBER_NOT_RUNNING) {
                     throw failed;
                 }
                 throw RelayFiles.notRunning(configuration);

@@ -86,7 +86,7 @@ record AbandonedKey(String clusterId, KeyFloor old) {
     void seal(ChainClient cluster) {
         RecoverReport reply = cluster.connection()
                 .call(AdminRoute.INHERIT_SEALS, new RecoverRequest(clusterId, List.of(enrolment())));
-        String leftOut = reply.keys().get(0).leftOut();
+        String leftOut = reply.keys().getFirst().leftOut();
         if (leftOut != null) {
             throw new CommandException(MessageCode.EXPORT_REFUSED, leftOut);
         }

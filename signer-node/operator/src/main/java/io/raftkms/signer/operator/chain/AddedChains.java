@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 public record AddedChains(List<Added> chains, boolean dryRun) {
     public void print(PrintWriter out) {
         if (chains.size() == 1) {
-            printAlone(chains.get(0), out);
+            printAlone(chains.getFirst(), out);
         } else if (!chains.isEmpty()) {
             printTogether(out);
         }
@@ -32,7 +32,7 @@ public record AddedChains(List<Added> chains, boolean dryRun) {
     }
 
     private void printTogether(PrintWriter out) {
-        List<String> common = notes(chains.get(0))
+        List<String> common = notes(chains.getFirst())
                 .filter(note -> chains.stream().allMatch(chain -> notes(chain).anyMatch(note::equals)))
                 .toList();
         for (Added chain : chains) {

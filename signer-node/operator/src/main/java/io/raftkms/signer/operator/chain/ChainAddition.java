@@ -352,7 +352,7 @@ public record ChainAddition(
 
     private KeyPush.Result carryOut(List<Step> steps) {
         ChainClient cluster = run.cluster();
-        cluster.check(steps.get(0).before(), steps.get(0).wanted());
+        cluster.check(steps.getFirst().before(), steps.getFirst().wanted());
         List<String> undefined = steps.stream()
                 .filter(step -> !step.added().already())
                 .map(step -> step.added().chain().id())

@@ -71,7 +71,7 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
         }
 
         if (!moving.isEmpty()) {
-            cluster.check(moving.get(0).expected(), moving.get(0).wanted());
+            cluster.check(moving.getFirst().expected(), moving.getFirst().wanted());
             confirmWithoutSilentMembers(files);
             cluster.defineAll(moving);
         }
@@ -103,10 +103,10 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
         if (keys.size() > 1) {
             throw staysInFile("the members have different keys for it");
         }
-        if (keys.isEmpty() || !keys.get(0).holders().contains(known.status().self())) {
+        if (keys.isEmpty() || !keys.getFirst().holders().contains(known.status().self())) {
             throw staysInFile("this member has not loaded its key");
         }
-        String publicKey = keys.get(0).publicKey();
+        String publicKey = keys.getFirst().publicKey();
         try {
             ChainDefinition wanted = own.definition(publicKey, threshold(publicKey, known));
             files.members().forEach(member -> requireSame(wanted, member));

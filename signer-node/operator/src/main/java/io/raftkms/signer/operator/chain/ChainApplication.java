@@ -64,7 +64,7 @@ public record ChainApplication(CommandRun run, List<ChainDefinition> wanted) {
         if (plan.changes().isEmpty()) {
             return plan;
         }
-        Change first = plan.changes().get(0);
+        Change first = plan.changes().getFirst();
         cluster.check(first.before(), first.chain());
         List<DefineChainsRequest.Change> changes = plan.changes().stream()
                 .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))

@@ -144,7 +144,7 @@ public final class ChainClient {
                 freed.clear();
                 bytes = 0;
             }
-            calls.get(calls.size() - 1).add(change);
+            calls.getLast().add(change);
             freed.addAll(ChainChanges.nodesOnlyOf(change.expected(), change.wanted()));
             bytes += size;
         }

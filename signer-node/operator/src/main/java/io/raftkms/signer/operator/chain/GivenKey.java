@@ -219,7 +219,7 @@ public final class GivenKey implements AutoCloseable {
                         name + (shares.isEmpty() ? " contains no share" : " is in the middle of a refresh"),
                         "Give a file with one share, or name the key with --public-key.");
             }
-            return shares.get(0);
+            return shares.getFirst();
         } catch (FileFormatException e) {
             throw KeyFaultException.of(name, e);
         }

@@ -55,7 +55,7 @@ final class HorcruxChains implements OldSigner {
     private Optional<String> findOnlyKey() {
         Path configured = path("key-file", shards ? "share.json" : "priv_validator_key.json");
         Path found = OldSigner.findKey(configured, home).orElse(configured);
-        keys.put(yaml.values("chain-id").get(0), found);
+        keys.put(yaml.values("chain-id").getFirst(), found);
         return OldSigner.movedNote(configured, found);
     }
 

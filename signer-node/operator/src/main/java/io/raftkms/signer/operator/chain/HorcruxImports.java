@@ -73,7 +73,7 @@ final class HorcruxImports {
         try {
             run.connection().call(AdminRoute.HORCRUX, HorcruxRequest.of(key, imported));
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+            if (failed.failures().getFirst().code() != MessageCode.MEMBER_TOO_OLD) {
                 throw failed;
             }
             run.say("warning: this member is too old to remember that " + key.chainId()

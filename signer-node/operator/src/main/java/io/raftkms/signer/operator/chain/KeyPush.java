@@ -253,7 +253,7 @@ public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes,
             List<Item> items = itemsOf(holder, plan.items());
             String gets = items.isEmpty()
                     ? "nothing"
-                    : items.size() == 1 ? items.get(0).what() : Text.counted(items.size(), "key");
+                    : items.size() == 1 ? items.getFirst().what() : Text.counted(items.size(), "key");
             table.row(
                     holder.name(),
                     holder.address(),

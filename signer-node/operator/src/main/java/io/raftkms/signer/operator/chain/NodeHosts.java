@@ -142,7 +142,7 @@ public final class NodeHosts {
                     .ifPresent(run::say);
         } catch (CommandException noStatus) {
             run.say("note: the remaining nodes could not be checked: "
-                    + noStatus.failures().get(0).detail());
+                    + noStatus.failures().getFirst().detail());
         }
         return report;
     }
@@ -168,7 +168,7 @@ public final class NodeHosts {
             changes.add(new Change(before, wanted, known.addedNodeLines(before, wanted)));
         }
         if (!changes.isEmpty()) {
-            cluster.check(changes.get(0).before(), changes.get(0).chain());
+            cluster.check(changes.getFirst().before(), changes.getFirst().chain());
             cluster.defineAll(changes.stream()
                     .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
                     .toList());

@@ -48,7 +48,7 @@ final class OldSignerPositions {
         try {
             return Optional.of(run.connection().call(AdminRoute.SHOW_POSITION, offered));
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+            if (failed.failures().getFirst().code() != MessageCode.MEMBER_TOO_OLD) {
                 throw failed;
             }
             return Optional.empty();

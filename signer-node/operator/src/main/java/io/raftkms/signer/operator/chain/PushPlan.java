@@ -244,7 +244,7 @@ final class PushPlan implements AutoCloseable {
                     .ifPresent(held -> points.put(
                             held.index(),
                             ByteString.copyFrom(
-                                    HexFormat.of().parseHex(held.publicShares().get(0)))));
+                                    HexFormat.of().parseHex(held.publicShares().getFirst()))));
         }
         return points.size() == report.holders().size() && Shares.fit(key, threshold, points);
     }
@@ -289,7 +289,7 @@ final class PushPlan implements AutoCloseable {
                     + (having.isEmpty()
                             ? ", and no reachable member has it in a file; repeat chain "
                                     + (chain.next() ? "rotate" : "add") + " with --key and its key file"
-                            : "; run this command on " + having.get(0).name()));
+                            : "; run this command on " + having.getFirst().name()));
         }
     }
 

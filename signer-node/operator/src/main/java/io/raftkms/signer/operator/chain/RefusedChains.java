@@ -23,7 +23,7 @@ public final class RefusedChains {
     private final List<Failure> failures = new ArrayList<>();
 
     void add(String chainId, CommandException failed, Path configuration) {
-        Failure first = failed.failures().get(0);
+        Failure first = failed.failures().getFirst();
         Advice advice = first.advice().at(configuration);
         chains.add(new Chain(
                 chainId, first.detail(), first.toDo().isPresent() ? advice.sentence() : null, RemedyReport.of(advice)));

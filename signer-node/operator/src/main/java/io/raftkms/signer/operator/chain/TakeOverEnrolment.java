@@ -132,7 +132,7 @@ final class TakeOverEnrolment {
             } catch (FilesDeclined _) {
                 return Optional.empty();
             } catch (CommandException refused) {
-                Failure why = refused.failures().get(0);
+                Failure why = refused.failures().getFirst();
                 if (why.advice().remedies().stream().anyMatch(TakeOverEnrolment::isTakeOverByHeight)) {
                     run.say("note: the key has signed after the state file was read");
                     return Optional.empty();
@@ -178,7 +178,7 @@ final class TakeOverEnrolment {
             }
             return true;
         } catch (CommandException refused) {
-            Failure why = refused.failures().get(0);
+            Failure why = refused.failures().getFirst();
             run.say("The key does not sign at height " + height + " yet: " + why.detail() + ".\n"
                     + why.adviceOrGeneral().at(file()).sentence()
                     + "\nMeanwhile, the takeover waits for new blocks. To be asked again, repeat it.");

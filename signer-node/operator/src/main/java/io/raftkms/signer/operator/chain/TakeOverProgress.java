@@ -328,11 +328,11 @@ public final class TakeOverProgress {
                             false));
             once(answer.confirmed() ? "mark confirmed" : "waiting: " + answer.waiting());
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {
+            if (failed.failures().getFirst().code() != MessageCode.CONFIRMATION_REFUSED) {
                 throw failed;
             }
             confirmationRefused = true;
-            once("RPC cannot confirm the mark: " + failed.failures().get(0).detail());
+            once("RPC cannot confirm the mark: " + failed.failures().getFirst().detail());
         }
     }
 

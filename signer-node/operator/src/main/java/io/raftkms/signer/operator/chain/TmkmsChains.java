@@ -125,13 +125,13 @@ final class TmkmsChains implements OldSigner {
 
     private IncomingChain.Key key(TmkmsFile.Chain chain, List<String> notes) {
         if (!chain.devices().isEmpty()) {
-            notes.add("Its key is in a device. " + deviceSetup(chain.devices().get(0)));
-            return new IncomingChain.InDevice(chain.devices().get(0));
+            notes.add("Its key is in a device. " + deviceSetup(chain.devices().getFirst()));
+            return new IncomingChain.InDevice(chain.devices().getFirst());
         }
         if (chain.keyFiles().isEmpty()) {
             return new IncomingChain.Unknown();
         }
-        SoftsignSettings file = chain.keyFiles().get(0);
+        SoftsignSettings file = chain.keyFiles().getFirst();
         Path path = find(file.path());
         OldSigner.movedNote(file.path(), path).ifPresent(notes::add);
         return new IncomingChain.InFile(() -> keyIn(file, path));
@@ -200,13 +200,13 @@ final class TmkmsChains implements OldSigner {
         if (found.size() != 1) {
             notes.add((found.isEmpty()
                             ? "The state file " + state.file() + " is not on this host. A copy may be outdated."
-                            : "There are two state files: " + found.get(0) + " and " + found.get(1) + ".")
+                            : "There are two state files: " + found.getFirst() + " and " + found.get(1) + ".")
                     + " If the takeover asks for a state file, give the file that tmkms wrote last.");
             return List.of();
         }
         if (!state.file().isAbsolute()) {
             notes.add("tmkms keeps " + state.file() + " in the directory where it was started. Check that "
-                    + found.get(0) + " is not an old copy.");
+                    + found.getFirst() + " is not an old copy.");
         }
         return found;
     }

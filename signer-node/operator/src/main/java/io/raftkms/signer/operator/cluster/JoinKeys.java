@@ -155,7 +155,7 @@ final class JoinKeys {
                             + thenReload,
                     reload);
         }
-        String holder = lack.holders().get(0);
+        String holder = lack.holders().getFirst();
         return Advice.of(
                 "Send the key from " + holder + ", and repeat this command. On " + holder + ", run: ",
                 Remedy.run("chain push").onMember(holder));

@@ -157,7 +157,7 @@ final class JoinPlan {
             }
             return signs ? shares.obstacle() : Optional.empty();
         } catch (CommandException refused) {
-            return Optional.of(refused.failures().get(0));
+            return Optional.of(refused.failures().getFirst());
         }
     }
 

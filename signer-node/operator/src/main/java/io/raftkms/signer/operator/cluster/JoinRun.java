@@ -321,6 +321,6 @@ final class JoinRun {
     }
 
     private static Failure first(CommandException failed) {
-        return failed.failures().get(0);
+        return failed.failures().getFirst();
     }
 }

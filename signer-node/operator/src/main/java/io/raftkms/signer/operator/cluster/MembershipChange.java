@@ -164,7 +164,7 @@ public final class MembershipChange {
         try {
             return onLeader(goal, AdminRoute.REMOVE_MEMBER, removal);
         } catch (CommandException refused) {
-            CommandException.Failure first = refused.failures().get(0);
+            CommandException.Failure first = refused.failures().getFirst();
             Optional<Remedy> push = pushStep(goal, joiner);
             if (first.code() != MessageCode.SUCCESSOR_LACKS_KEYS || push.isEmpty()) {
                 throw refused;

@@ -154,7 +154,7 @@ final class ShareOutlook {
                 .distinct()
                 .toList();
         if (different.size() == 1) {
-            return different.get(0);
+            return different.getFirst();
         }
         List<String> lines = new ArrayList<>();
         for (FittingShares key : table.shares()) {

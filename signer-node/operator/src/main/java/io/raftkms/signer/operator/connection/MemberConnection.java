@@ -112,7 +112,7 @@ public final class MemberConnection implements AutoCloseable {
         try {
             return answered(question);
         } catch (CommandException failed) {
-            Failure first = failed.failures().get(0);
+            Failure first = failed.failures().getFirst();
             if (first.code() != MessageCode.OUTCOME_UNKNOWN) {
                 throw failed;
             }
@@ -162,7 +162,7 @@ public final class MemberConnection implements AutoCloseable {
         try {
             return isFirst ? StartWait.of(configuration, poller, err).call(call) : call.get();
         } catch (CommandException failed) {
-            Failure first = failed.failures().get(0);
+            Failure first = failed.failures().getFirst();
             if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw withRealPath(failed, configuration.file());
             }
@@ -231,7 +231,7 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Whether the command was not carried out because leadership is moving, or has moved away from this leader. */
     private boolean metHandover(CommandException failed, String leader) {
-        MessageCode code = failed.failures().get(0).code();
+        MessageCode code = failed.failures().getFirst().code();
         return code == MessageCode.NO_LEADER
                 || (code == MessageCode.NOT_THE_LEADER
                         && !leader.equals(onlyMembers().leader()));
@@ -241,7 +241,7 @@ public final class MemberConnection implements AutoCloseable {
         try {
             return answered(() -> client.call(route, request, limit.plus(MARGIN)));
         } catch (CommandException failed) {
-            Failure first = failed.failures().get(0);
+            Failure first = failed.failures().getFirst();
             if (first.code() != MessageCode.NOT_THE_LEADER) {
                 throw failed;
             }
@@ -261,7 +261,7 @@ public final class MemberConnection implements AutoCloseable {
             err.println("Ran on the leader, using " + file + ".");
             return Optional.of(answer);
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+            if (failed.failures().getFirst().code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw withRealPath(failed, file);
             }
             return Optional.empty();
@@ -284,7 +284,7 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Completes a refusal that arrived inside an answer: with this member's file, or with the command for the leader. */
     public CommandException explained(CommandException refused, Remedy command) {
-        Failure first = refused.failures().get(0);
+        Failure first = refused.failures().getFirst();
         return first.code() == MessageCode.NOT_THE_LEADER
                 ? notTheLeader(first.detail(), command)
                 : withRealPath(refused, configuration.file());

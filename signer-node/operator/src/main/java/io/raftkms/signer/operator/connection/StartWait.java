@@ -56,7 +56,7 @@ public record StartWait(String role, ProcessFile file, Path socket, Poller polle
             try {
                 return call.get();
             } catch (CommandException failed) {
-                MessageCode code = failed.failures().get(0).code();
+                MessageCode code = failed.failures().getFirst().code();
                 boolean waiting = starting.isPresent();
                 boolean tooEarly = code == MessageCode.MEMBER_NOT_RUNNING || code == MessageCode.RELOAD_NOT_NOW;
                 if (!tooEarly || isForbidden()) {

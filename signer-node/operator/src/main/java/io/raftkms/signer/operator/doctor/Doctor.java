@@ -138,7 +138,7 @@ public record Doctor(Environment environment, PrintWriter err) {
             return Optional.of(new RunningMember(
                     connection.status(), connection.get(AdminRoute.PROCESS).pid()));
         } catch (CommandException silent) {
-            if (silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
+            if (silent.failures().getFirst().code() == MessageCode.MEMBER_NOT_RUNNING) {
                 findings.add(Finding.warn(
                         "enrolment",
                         "not checked, because the member is not running",

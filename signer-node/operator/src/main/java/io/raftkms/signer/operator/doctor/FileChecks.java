@@ -143,7 +143,7 @@ final class FileChecks {
     /** Names and key were checked before; here it is about the time that is left. */
     private Finding certificate() throws MemberFaultException {
         CertificateFacts own = CertificateFacts.of(
-                PemFiles.certificates(configuration.tls().certificate()).get(0));
+                PemFiles.certificates(configuration.tls().certificate()).getFirst());
         CertificateFacts authority = PemFiles.certificates(configuration.tls().ca()).stream()
                 .map(CertificateFacts::of)
                 .max(Comparator.comparing(CertificateFacts::until))
@@ -354,7 +354,7 @@ final class FileChecks {
             boolean advisesThisRun = status.assessment().problems().stream()
                     .filter(problem ->
                             problem.cause().equals(cause) && problem.remedies().size() == 1)
-                    .map(problem -> problem.remedies().get(0))
+                    .map(problem -> problem.remedies().getFirst())
                     .anyMatch(step -> step.command().equals(List.of("doctor"))
                             && (step.name() == null || step.name().equals(status.self())));
             return advisesThisRun ? "see the other findings of this run, and read the member's log" : advice;

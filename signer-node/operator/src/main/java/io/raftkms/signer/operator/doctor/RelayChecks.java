@@ -85,7 +85,7 @@ final class RelayChecks {
         try (AdminClient client = new AdminClient(relay.socket())) {
             return Optional.of(client.get(RelayRoute.STATE));
         } catch (CommandException silent) {
-            Failure failure = silent.failures().get(0);
+            Failure failure = silent.failures().getFirst();
             findings.add(
                     failure.code() == MessageCode.MEMBER_NOT_RUNNING
                             ? stopped(failure)

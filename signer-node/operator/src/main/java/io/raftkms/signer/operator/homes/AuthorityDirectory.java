@@ -128,7 +128,7 @@ public final class AuthorityDirectory {
                     + ", but this machine's clock says " + clock.instant() + "; correct the clock");
         }
         CertificateAuthority next = CertificateAuthority.createAfter(
-                newest, clusterId(old.source(), certificates.get(0)), clock, random, validity);
+                newest, clusterId(old.source(), certificates.getFirst()), clock, random, validity);
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             write(staged.path(), next, next.credential().certificatePem() + AuthorityFile.pem(certificates));
             for (String name : LISTS) {
@@ -164,7 +164,7 @@ public final class AuthorityDirectory {
             throw new UnusableMaterialException(file + " holds no unencrypted PKCS#8 key");
         }
         try {
-            return new JcaPEMKeyConverter().getPrivateKey(keys.get(0));
+            return new JcaPEMKeyConverter().getPrivateKey(keys.getFirst());
         } catch (IOException e) {
             throw new UnusableMaterialException(file + " holds a key that cannot be used: " + e.getMessage(), e);
         }
@@ -194,7 +194,7 @@ public final class AuthorityDirectory {
     /** The CA certificate in a file. */
     public static X509Certificate readCertificate(Path file) {
         try {
-            return PemFiles.certificates(file).get(0);
+            return PemFiles.certificates(file).getFirst();
         } catch (MemberFaultException e) {
             throw new CommandException(e.fault(), e.getMessage(), e);
         }

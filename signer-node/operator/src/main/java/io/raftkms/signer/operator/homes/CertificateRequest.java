@@ -114,7 +114,7 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
         if (found.size() != 1) {
             throw new UnusableMaterialException(text.source() + " holds no certificate request");
         }
-        JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(found.get(0));
+        JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(found.getFirst());
         if (!CertificateSignatures.isValid(request, request.getPublicKey())) {
             throw new UnusableMaterialException(text.source() + " was changed after it was signed");
         }

@@ -139,7 +139,7 @@ public final class InvitationText {
         if (blocks.isEmpty()) {
             throw unusable(source + (text.isBlank() ? " is empty" : " contains no invitation"));
         }
-        return blocks.get(0);
+        return blocks.getFirst();
     }
 
     /** UTF-16 does not come from a terminal, and is read to the end of the input. */

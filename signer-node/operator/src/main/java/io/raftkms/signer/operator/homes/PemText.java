@@ -71,7 +71,7 @@ public record PemText(String source, String text) {
     /** @throws UnusableMaterialException unless the text has certificates, and the first is that of a CA */
     public List<X509Certificate> authorities() throws UnusableMaterialException {
         List<X509Certificate> certificates = certificates();
-        if (certificates.isEmpty() || certificates.get(0).getBasicConstraints() < 0) {
+        if (certificates.isEmpty() || certificates.getFirst().getBasicConstraints() < 0) {
             throw new UnusableMaterialException(source + " does not begin with a CA certificate; use a file ca.pem");
         }
         return certificates;

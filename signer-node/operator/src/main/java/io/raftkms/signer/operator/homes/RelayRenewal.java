@@ -48,7 +48,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
     public void install(List<X509Certificate> given, Clock clock, Consumer<RelayTls> beforeChange)
             throws MemberFaultException, IOException {
         MemberSettings.Tls files = configuration.tls();
-        X509Certificate next = given.get(0);
+        X509Certificate next = given.getFirst();
         requireSameRelay(next);
         AuthorityFile authorities = new AuthorityFile(files.ca());
         Optional<X509Certificate> issuer = given.stream()
@@ -102,7 +102,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
     }
 
     private X509Certificate present() throws MemberFaultException {
-        return PemFiles.certificates(configuration.tls().certificate()).get(0);
+        return PemFiles.certificates(configuration.tls().certificate()).getFirst();
     }
 
     private RelayIdentity identity(X509Certificate certificate) {

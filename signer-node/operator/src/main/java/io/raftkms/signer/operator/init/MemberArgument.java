@@ -56,7 +56,7 @@ public record MemberArgument(
                 "\"" + name + "\" is not a member name: use 1-32 lower-case letters, digits and hyphens");
         require(!name.equals("ca"), "a member cannot be called ca: the CA's own directory has that name");
         List<String> parts = List.of(text.substring(equals + 1).split(",", -1));
-        SocketAddressText address = address(parts.get(0));
+        SocketAddressText address = address(parts.getFirst());
         int peerPort = address.port() + 1;
         Optional<String> bind = Optional.empty();
         OptionalInt httpPort = OptionalInt.empty();

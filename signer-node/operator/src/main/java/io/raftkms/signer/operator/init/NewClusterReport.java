@@ -262,7 +262,7 @@ public record NewClusterReport(
 
     /** Returns the member on which the printed steps run their commands. */
     public MemberPlan firstWithKeys() {
-        return plan.withKeys().get(0);
+        return plan.withKeys().getFirst();
     }
 
     private List<String> switchOver() {

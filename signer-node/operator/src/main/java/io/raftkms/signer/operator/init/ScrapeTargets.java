@@ -103,6 +103,6 @@ public record ScrapeTargets(List<Target> removed, List<Target> added, List<Targe
                 && known.stream().allMatch(Target::isOpen)
                 && before.stream()
                         .noneMatch(one -> !one.equals(target) && one.host().equals(target.host()));
-        return target.host().filter(_ -> alike).map(host -> new SocketAddressText(host, ports.get(0)));
+        return target.host().filter(_ -> alike).map(host -> new SocketAddressText(host, ports.getFirst()));
     }
 }

@@ -275,7 +275,7 @@ final class ClusterSurvey {
             requireAccepted(failures);
             throw noMajority();
         }
-        return confirmed.get(0);
+        return confirmed.getFirst();
     }
 
     private Optional<List<Member>> confirming(Welcome answer) {

@@ -113,11 +113,11 @@ public final class HorcruxConfiguration {
         if (isVersion2() ? values.isEmpty() : values("signMode").contains("single")) {
             return Optional.empty();
         }
-        if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
+        if (values.size() != 1 || !values.getFirst().matches("[2-9]|[1-9][0-9]")) {
             throw bad("it must contain exactly one line \"threshold: T\" under "
                     + (isVersion2() ? "cosigner" : "thresholdMode") + ", where T is at least 2");
         }
-        return Optional.of(Integer.valueOf(values.get(0)));
+        return Optional.of(Integer.valueOf(values.getFirst()));
     }
 
     /** The number of all cosigners, including this one. Fails in single-signer mode. */

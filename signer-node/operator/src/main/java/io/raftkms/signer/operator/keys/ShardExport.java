@@ -48,7 +48,7 @@ public final class ShardExport {
                             : in + " contains the shares from before and after a refresh that has not finished",
                     "Start all members, follow the advice of " + Remedy.named("status") + ", and repeat the command.");
         }
-        KeyShare share = shares.get(0);
+        KeyShare share = shares.getFirst();
         int mostCosigners = 2 * share.threshold() - 1;
         if (share.index() > mostCosigners) {
             throw new KeyFaultException(

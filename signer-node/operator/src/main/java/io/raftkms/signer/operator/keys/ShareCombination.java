@@ -31,7 +31,7 @@ public final class ShareCombination {
     /** A file, and its shares: one, or several generations if a refresh was not finished. */
     private record Given(Path file, List<KeyShare> shares) {
         KeyShare newest() {
-            return shares.get(0);
+            return shares.getFirst();
         }
     }
 
@@ -58,7 +58,7 @@ public final class ShareCombination {
             Arrays.fill(key.scalar(), (byte) 0);
             key.seed().ifPresent(seed -> Arrays.fill(seed, (byte) 0));
         }
-        return KeyFacts.of(given.get(0).newest().publicKey());
+        return KeyFacts.of(given.getFirst().newest().publicKey());
     }
 
     private static Given read(Path file, Optional<Path> passphraseFile, List<Given> before) throws KeyFaultException {
@@ -68,14 +68,14 @@ public final class ShareCombination {
         if (shares.isEmpty()) {
             throw refusal(file + " contains no share; the file comes from a member that was waiting for a repair");
         }
-        ConsensusPublicKey key = shares.get(0).publicKey();
+        ConsensusPublicKey key = shares.getFirst().publicKey();
         for (Given other : before) {
             if (!other.newest().publicKey().equals(key)) {
                 throw refusal(file + " is a share of key " + ConsensusAddress.of(key) + ", but " + other.file()
                         + " is a share of key "
                         + ConsensusAddress.of(other.newest().publicKey()));
             }
-            if (other.newest().index() == shares.get(0).index()) {
+            if (other.newest().index() == shares.getFirst().index()) {
                 throw refusal(other.file() + " and " + file + " are both share "
                         + other.newest().index());
             }
@@ -112,7 +112,7 @@ public final class ShareCombination {
         }
         boolean oneGeneration = given.stream()
                 .allMatch(one ->
-                        one.newest().generation() == given.get(0).newest().generation());
+                        one.newest().generation() == given.getFirst().newest().generation());
         throw refusal(
                 oneGeneration
                         ? "these shares cannot be combined: they come from different splits, or there"

@@ -79,7 +79,7 @@ public final class ShareFiles {
             throw new KeyFaultException(
                     MessageCode.FILE_NOT_WRITTEN, directory + " cannot be written: " + e.getMessage());
         }
-        return KeyFacts.of(files.get(0).publicKey());
+        return KeyFacts.of(files.getFirst().publicKey());
     }
 
     private static List<ShareFile> split(Path in, int threshold, int count, ShareMaker maker) throws KeyFaultException {
@@ -231,7 +231,7 @@ public final class ShareFiles {
                 throw usage.apply(path + " contains no share");
             }
             ShareFile after = ShareFile.of(
-                    before.publicKey(), threshold, List.of(corrected(path, shares.get(0), threshold)), lock, random);
+                    before.publicKey(), threshold, List.of(corrected(path, shares.getFirst(), threshold)), lock, random);
             ShareKeyFile.replace(path, after);
             return KeyFacts.of(after);
         } catch (FileFormatException e) {

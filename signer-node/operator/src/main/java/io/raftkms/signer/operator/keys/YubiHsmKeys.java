@@ -186,7 +186,7 @@ public record YubiHsmKeys(
                     "the configuration has several devices: " + devices,
                     "Use -c to pass a configuration with exactly one device.");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Does the work in a session, and ends that. */

@@ -86,7 +86,7 @@ final class CarriedKeys implements AutoCloseable {
                     .map(KeyId::publicKey)
                     .distinct()
                     .toList();
-            if (!carry(provider, candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty())) {
+            if (!carry(provider, candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty())) {
                 unusable.add(provider);
             }
         }
@@ -125,7 +125,7 @@ final class CarriedKeys implements AutoCloseable {
     }
 
     private List<KeySettings> providers() {
-        return survivors.isEmpty() ? List.of() : survivors.get(0).keys();
+        return survivors.isEmpty() ? List.of() : survivors.getFirst().keys();
     }
 
     /** @param enrolled the key of the provider's chains, if they have only one */
@@ -142,7 +142,7 @@ final class CarriedKeys implements AutoCloseable {
 
     private boolean carryFile(Path file, SoftsignFormat format, boolean isWhole, Optional<ConsensusPublicKey> enrolled)
             throws KeyFaultException {
-        Path home = survivors.get(0).home();
+        Path home = survivors.getFirst().home();
         if (!file.startsWith(home)) {
             say.accept(
                     "warning: " + file + " is outside the survivor's home, so it is not copied. Each new member needs"
@@ -241,7 +241,7 @@ final class CarriedKeys implements AutoCloseable {
             say.accept(
                     "warning: key " + ConsensusAddress.of(key) + ", which no chain uses, is not carried over, because"
                             + " the survivors have too few shares. If you need the key, keep "
-                            + stored.get(0).path() + " or add its backup to --keys.");
+                            + stored.getFirst().path() + " or add its backup to --keys.");
         }
     }
 

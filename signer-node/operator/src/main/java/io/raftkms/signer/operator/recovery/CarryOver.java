@@ -78,7 +78,7 @@ public record CarryOver(Optional<Path> backupDirectory, Optional<Path> passphras
                             .collect(Collectors.toSet()));
             if (!old.isEmpty()) {
                 CarriedSettings settings = new CarriedSettings(
-                        old.get(0),
+                        old.getFirst(),
                         keys.unusable(),
                         chains.stream()
                                 .filter(chain -> !chain.removed())
@@ -107,7 +107,7 @@ public record CarryOver(Optional<Path> backupDirectory, Optional<Path> passphras
             throw new CommandException(List.of(e.failure()));
         } catch (IOException e) {
             throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE, old.get(0).file() + ": " + Text.reason(e), e);
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE, old.getFirst().file() + ": " + Text.reason(e), e);
         }
     }
 

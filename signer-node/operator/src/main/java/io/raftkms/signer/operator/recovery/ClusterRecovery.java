@@ -72,7 +72,7 @@ public record ClusterRecovery(
     public RecoverySteps run(ClusterPlan given, boolean inheritsHttp, NewCluster cluster, CarryOver carryOver) {
         String chainId = given.chainId();
         List<RecoverySource> sources = remains.read(environment, say);
-        ClusterPlan plan = remains.httpModel(sources.get(0).clusterId(), environment)
+        ClusterPlan plan = remains.httpModel(sources.getFirst().clusterId(), environment)
                 .filter(_ -> inheritsHttp)
                 .map(model -> model.passTo(given))
                 .orElse(given);
@@ -80,7 +80,7 @@ public record ClusterRecovery(
         Floors floors = floors(sources, remains.movedOut(sources, defined), chainId);
 
         List<OldMember> members = OldMember.of(
-                sources, withEarlier(cluster.directory(), sources.get(0).clusterId()));
+                sources, withEarlier(cluster.directory(), sources.getFirst().clusterId()));
         OldMember.requireNoAnswer(members, PROBE);
         Map<OldMember, String> fates = dialogue.fates(members);
         // Probe again: the operator may have taken some time to answer.
@@ -89,7 +89,7 @@ public record ClusterRecovery(
 
         RecoveryRecord record = new RecoveryRecord(
                 RecoveryRecord.STORED_WARNING,
-                sources.get(0).clusterId(),
+                sources.getFirst().clusterId(),
                 plan.clusterId(),
                 environment.clock().instant().toString(),
                 operator(),

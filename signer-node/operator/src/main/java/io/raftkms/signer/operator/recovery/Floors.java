@@ -185,7 +185,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
     }
 
     private static void requireOneCluster(List<RecoverySource> sources) {
-        RecoverySource first = sources.get(0);
+        RecoverySource first = sources.getFirst();
         for (RecoverySource source : sources) {
             if (!source.clusterId().equals(first.clusterId())) {
                 throw new CommandException(

@@ -144,7 +144,7 @@ public record Remains(
         }
         SalvagedDefinitions found = SalvagedDefinitions.of(
                 offered,
-                sources.get(0).clusterId(),
+                sources.getFirst().clusterId(),
                 RecoverySource.newestMembers(sources),
                 authorities(environment.path(authority)));
         sayOrigins(found.taken(), sources, say);

@@ -43,7 +43,7 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
     /** @param members peer ports, as {@code host:port} */
     public static Remedy command(String relay, List<String> members, List<String> caFingerprints) {
         Remedy move = Remedy.local("relay init")
-                .with(relay, "--move", "--member", members.get(0), "--ca-fingerprint", caFingerprints.get(0));
+                .with(relay, "--move", "--member", members.getFirst(), "--ca-fingerprint", caFingerprints.getFirst());
         return move.with(further("--member", members), further("--ca-fingerprint", caFingerprints))
                 .onRelay(relay);
     }
@@ -92,7 +92,7 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
     /** The command writes a whole home. Only its tls/ is used, so the nodes' addresses do not matter. */
     private Remedy issuing(RelayIdentity own) {
         Remedy add = Remedy.local("cluster relay add")
-                .with(name, "--ca", "ca", "--out", "renewed", "--member", members.get(0));
+                .with(name, "--ca", "ca", "--out", "renewed", "--member", members.getFirst());
         int port = 26658;
         for (String chain : own.chains()) {
             add = add.with("--chain-id", chain, "--validator", "tcp://127.0.0.1:" + port++);
@@ -144,6 +144,6 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
 
     public static X509Certificate certificateIn(Path home) throws MemberFaultException {
         return PemFiles.certificates(home.resolve(RelayConfiguration.CERTIFICATE))
-                .get(0);
+                .getFirst();
     }
 }

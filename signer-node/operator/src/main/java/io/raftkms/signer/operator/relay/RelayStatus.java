@@ -105,10 +105,10 @@ public record RelayStatus(
         try (AdminClient client = new AdminClient(configuration.socket())) {
             return running(configuration, own, defined, client.get(RelayRoute.STATE));
         } catch (CommandException silent) {
-            if (silent.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+            if (silent.failures().getFirst().code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw silent;
             }
-            return stopped(configuration, own, defined, silent.failures().get(0).detail());
+            return stopped(configuration, own, defined, silent.failures().getFirst().detail());
         }
     }
 
@@ -149,7 +149,7 @@ public record RelayStatus(
         problems.addAll(troubles.unconnected());
         problems.addAll(troubles.warnings(examine(configuration)));
         problems.sort(Comparator.comparing(Problem::severity).reversed());
-        Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
+        Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.getFirst().severity();
         return new RelayStatus(
                 verdict,
                 verdict + ": relay " + own.name() + " is running, and " + connected(dialed),

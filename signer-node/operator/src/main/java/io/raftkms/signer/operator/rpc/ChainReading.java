@@ -99,7 +99,7 @@ public final class ChainReading {
                                         : OtherChainException.of(read.otherChain(), chainId));
             } catch (CommandException e) {
                 return CompletableFuture.failedFuture(
-                        new IOException(e.failures().get(0).detail(), e));
+                        new IOException(e.failures().getFirst().detail(), e));
             }
         };
     }

@@ -61,10 +61,10 @@ final class InheritedChains {
             connection.call(AdminRoute.ADMIT_RELAY, new AdmitRequest(relay.name(), relay.fingerprint(), false, false));
             say.accept("admitted relay " + relay.name());
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.DEFINITION_REFUSED) {
+            if (failed.failures().getFirst().code() != MessageCode.DEFINITION_REFUSED) {
                 throw failed;
             }
-            say.accept("not admitted: " + failed.failures().get(0).detail());
+            say.accept("not admitted: " + failed.failures().getFirst().detail());
         }
     }
 
@@ -80,11 +80,11 @@ final class InheritedChains {
                 connection.call(AdminRoute.DEFINE_CHAIN, new DefineChainRequest(null, chain, false));
                 say.accept("defined " + chain.id() + (chain.removed() ? " as removed" : ""));
             } catch (CommandException failed) {
-                if (failed.failures().get(0).code() != MessageCode.DEFINITION_REFUSED) {
+                if (failed.failures().getFirst().code() != MessageCode.DEFINITION_REFUSED) {
                     throw failed;
                 }
                 say.accept(MessageCode.DEFINITION_REFUSED.code() + " " + chain.id() + " is not defined: "
-                        + failed.failures().get(0).detail());
+                        + failed.failures().getFirst().detail());
                 all = false;
             }
         }

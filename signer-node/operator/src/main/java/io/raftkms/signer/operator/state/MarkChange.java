@@ -149,7 +149,7 @@ public final class MarkChange {
         try {
             return run(request);
         } catch (CommandException failed) {
-            if (!CANNOT_PLAN.contains(failed.failures().get(0).code())) {
+            if (!CANNOT_PLAN.contains(failed.failures().getFirst().code())) {
                 throw failed;
             }
             return send(new SubmitRequest(request, null));
@@ -204,7 +204,7 @@ public final class MarkChange {
                             : "The leader is waiting to confirm the mark: " + answer.waiting());
         } catch (CommandException refused) {
             say.accept("note: the mark cannot be confirmed through --rpc: "
-                    + refused.failures().get(0).detail());
+                    + refused.failures().getFirst().detail());
         }
     }
 

@@ -60,7 +60,7 @@ final class PlanLoop {
         try {
             return submit(answered);
         } catch (CommandException failed) {
-            if (failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN) {
+            if (failed.failures().getFirst().code() != MessageCode.OUTCOME_UNKNOWN) {
                 throw failed;
             }
             return answered.plan()
@@ -132,7 +132,7 @@ final class PlanLoop {
             try {
                 return new Answered(answered, dialog.plan(answered));
             } catch (CommandException refused) {
-                CommandException.Failure why = refused.failures().get(0);
+                CommandException.Failure why = refused.failures().getFirst();
                 if (why.code() != wrongAnswer || typed.isEmpty() || attempt == TerminalQuestion.ATTEMPTS) {
                     throw refused;
                 }

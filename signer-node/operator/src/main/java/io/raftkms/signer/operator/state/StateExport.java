@@ -56,7 +56,7 @@ public record StateExport(
         try {
             planned = connection.onLeader(AdminRoute.EXIT, exit.get(), command);
         } catch (CommandException refused) {
-            if (refused.failures().get(0).code() != MessageCode.EXPORT_REFUSED || !isStillWithTmkms(exit.get())) {
+            if (refused.failures().getFirst().code() != MessageCode.EXPORT_REFUSED || !isStillWithTmkms(exit.get())) {
                 throw refused;
             }
             // A copy of the state of tmkms could replace a newer one, and a file from earlier must not pass for the
