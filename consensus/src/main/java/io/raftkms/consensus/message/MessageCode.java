@@ -418,8 +418,10 @@ public enum MessageCode implements ProblemCode {
             ExitCode.TLS,
             "TLS file unusable",
             "A file configured in [tls] is not valid PEM, or the files do not belong together."
-                    + " The certificate must be issued by the cluster's CA, and must match the TLS key.",
-            "If ca.pem is damaged or belongs to another cluster, copy it from another member. Then renew the"
+                    + " The certificate must be issued by the cluster's CA, and must match the TLS key."
+                    + " Each line of tls/revoked.txt can have only one serial number, and a comment after #.",
+            "If the message names a line of revoked.txt, correct only that line. If ca.pem is damaged or belongs to"
+                    + " another cluster, copy it from another member. Then renew the"
                     + " certificate, which also creates a new TLS key: see members.md#renew-the-certificates. For a relay,"
                     + " see members.md#replace-a-relay. A single member has no CA, so see recover.md#a-single-member."),
     TLS_EXPIRED(

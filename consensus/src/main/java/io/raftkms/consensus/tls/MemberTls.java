@@ -8,7 +8,6 @@ import io.raftkms.consensus.names.HostConnection;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
-import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;

@@ -5,12 +5,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.storage.SavedFile;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -33,8 +30,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -349,74 +344,6 @@ record TlsMaterial(
 
         private MemberFaultException fault(MessageCode fault, String what) {
             return new MemberFaultException(fault, "The certificate in " + file + " " + what + ".");
-        }
-    }
-
-    /**
-     * Certificates of this cluster that are refused before they expire, because somebody else may have their key.
-     * {@code revoked.txt}, in the same directory as ca.pem, lists one serial number per line, in hexadecimal as
-     * {@code cluster cert show} prints it. Any text after the number is a comment, and so is a line that begins with
-     * {@code #}. If the file does not exist, no certificate is revoked. Every incoming call is checked too, so revoked
-     * certificates cannot use open connections either.
-     */
-    record RevokedCertificates(Set<BigInteger> serials) {
-        static final String FILE = "revoked.txt";
-        private static final long MAX_BYTES = 256 * 1024;
-        private static final Pattern SERIAL = Pattern.compile("[0-9a-f]{1,40}");
-
-        RevokedCertificates {
-            serials = Set.copyOf(serials);
-        }
-
-        static RevokedCertificates readNextTo(Path ca) throws MemberFaultException {
-            Path file = ca.resolveSibling(FILE);
-            if (Files.notExists(file)) {
-                return new RevokedCertificates(Set.of());
-            }
-            Set<BigInteger> serials = new HashSet<>();
-            int number = 0;
-            for (String text : lines(file)) {
-                number++;
-                if (!text.isEmpty() && !text.startsWith("#")) {
-                    serials.add(serial(file, number, text.split("\\s", 2)[0]));
-                }
-            }
-            return new RevokedCertificates(serials);
-        }
-
-        boolean contains(BigInteger serial) {
-            return serials.contains(serial);
-        }
-
-        List<String> hexSerialNumbers() {
-            return new TreeSet<>(serials)
-                    .stream().map(serial -> serial.toString(16)).toList();
-        }
-
-        /**
-         * Reads the lines. Fails if the list is unreadable, because it is then unknown which certificates are revoked.
-         */
-        private static List<String> lines(Path file) throws MemberFaultException {
-            try {
-                if (Files.size(file) > MAX_BYTES) {
-                    throw invalid(file, "is larger than " + MAX_BYTES + " bytes", null);
-                }
-                return SavedFile.lines(file);
-            } catch (IOException e) {
-                throw invalid(file, "cannot be read: " + e.getMessage(), e);
-            }
-        }
-
-        private static BigInteger serial(Path file, int line, String word) throws MemberFaultException {
-            String hex = word.toLowerCase(Locale.ROOT).replace(":", "");
-            if (!SERIAL.matcher(hex).matches()) {
-                throw invalid(file, "does not contain a hexadecimal serial number on line " + line, null);
-            }
-            return new BigInteger(hex, 16);
-        }
-
-        private static MemberFaultException invalid(Path file, String what, Exception cause) {
-            return new MemberFaultException(MessageCode.TLS_INVALID, file + " " + what + ".", cause);
         }
     }
 }

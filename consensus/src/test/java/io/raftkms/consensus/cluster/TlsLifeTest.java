@@ -154,7 +154,7 @@ class TlsLifeTest extends OwnCluster {
     void revokedCertificateIsRefusedOnConnectionsThatStandAndOnNewOnes() throws Exception {
         String serial = renewed.certificates().own().serial();
         assertThat(call(renewed, other)).isNotNull();
-        revoke(other, serial + " stolen\n# a remark\n");
+        revoke(other, serial + " # stolen\n# a remark\n");
 
         other.certificates().prepareReload().orElseThrow().run();
 

@@ -5,7 +5,6 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.storage.TrustFile;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.TlsMaterial.CertificateChecks;
-import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
 import io.raftkms.signer.fuzz.Refusal;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -29,7 +29,7 @@ final class CertificateDecoders {
                         "revoked.txt",
                         bytes -> ScratchFile.with(
                                 "revoked.txt", bytes, file -> TlsDoor.revoked(file.resolveSibling("ca.pem"))),
-                        "consensus.tls.TlsMaterial"),
+                        "consensus.tls.RevokedCertificates"),
                 Decoder.of(
                         "authority",
                         "the CA's directory",

@@ -1,11 +1,15 @@
 package io.raftkms.signer.operator.homes;
 
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.consensus.tls.RevokedCertificates;
 import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -13,9 +17,7 @@ import org.jspecify.annotations.NullMarked;
 /** The list of refused certificates that a new member or relay inherits. */
 @NullMarked
 public final class RevokedList {
-    private static final String REVOKED = "revoked.txt";
-    static final String REVOKED_FILE = HomeLayout.TLS + "/" + REVOKED;
-    private static final int MAX_REVOKED_BYTES = 256 * 1024;
+    static final String REVOKED_FILE = HomeLayout.TLS + "/" + RevokedCertificates.FILE;
 
     private RevokedList() {}
 
@@ -30,15 +32,23 @@ public final class RevokedList {
         }
     }
 
-    /** The lines of the lists next to these CA files; empty if there are none. */
+    /**
+     * The lines of the lists next to these CA files; empty if there are none.
+     *
+     * @throws CommandException if the new member or relay would refuse a line
+     */
     static Optional<String> revoked(Path... authorities) throws IOException {
         Set<String> lines = new LinkedHashSet<>();
         for (Path authority : authorities) {
-            Path file = authority.resolveSibling(REVOKED);
+            Path file = authority.resolveSibling(RevokedCertificates.FILE);
             try {
-                lines.addAll(SavedText.lines(SavedFile.text(file, MAX_REVOKED_BYTES)));
+                List<String> own = SavedText.lines(SavedFile.text(file, RevokedCertificates.MAX_BYTES));
+                RevokedCertificates.parse(file, own);
+                lines.addAll(own);
             } catch (NoSuchFileException _) {
                 continue;
+            } catch (MemberFaultException e) {
+                throw new CommandException(e.fault(), String.valueOf(e.getMessage()));
             }
         }
         return lines.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", lines) + "\n");

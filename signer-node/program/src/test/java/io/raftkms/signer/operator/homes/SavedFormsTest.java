@@ -167,7 +167,7 @@ class SavedFormsTest {
                 List.of("10.0.0.11:2"),
                 Map.of(),
                 Map.of()));
-        String revoked = "0a:bc stolen\n# a comment\n12\n";
+        String revoked = "0a:bc # stolen\n# a comment\n12\n";
         String hosts = "cluster x\nmember a kms-a.example\n";
         return Stream.of(
                 new Kind("a member's CAs", "ca.pem", twoAuthorities, PASTED, PemFiles::certificates),
@@ -356,6 +356,15 @@ class SavedFormsTest {
                     .hasMessageContaining("byte order mark");
             assertThatThrownBy(() -> RevokedList.revoked(file), form.name()).hasMessageContaining("byte order mark");
         }
+    }
+
+    @Test
+    void listThatANewMemberWouldRefuseIsNotPassedOn(@TempDir Path place) throws IOException {
+        Path file = Files.writeString(place.resolve("revoked.txt"), "12\na 5f3a9c\n");
+
+        assertThatThrownBy(() -> RevokedList.revoked(place.resolve("ca.pem")))
+                .isInstanceOf(CommandException.class)
+                .hasMessageContaining(file + ", line 2");
     }
 
     @Test
