@@ -120,6 +120,7 @@ public final class InvitationText {
             }
             return invitation;
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+            // The cause is dropped, because it may quote the input, which has a private key.
             throw damaged(source);
         } finally {
             Arrays.fill(all, (byte) 0);
