@@ -192,7 +192,10 @@ public final class LogCommand extends CommandGroup {
                 int version = entry.entry().get().version();
                 var command = entry.entry().get().command();
                 return switch (command) {
-                    case Reserve(KeyId key, Reservation reserved, _) -> of(entry, "reserve", key, reserved.at(), hex(reserved.signBytes()), null);
+                    case Reserve reserve -> {
+                        Reservation reserved = reserve.reservation();
+                        yield of(entry, "reserve", reserve.key(), reserved.at(), hex(reserved.signBytes()), null);
+                    }
                     case Guess guess -> {
                         String detail = "made by " + guess.guess().member();
                         yield of(entry, "guess", guess.key(), guess.guess().at(), hex(guess.signBytes()), detail);

@@ -504,14 +504,17 @@ final class AuditEvents {
     /** Takes the fields out of a request, even out of one that no rule would accept. */
     private static Consumer<ObjectNode> asked(PrivvalRequest request) {
         return switch (request) {
-            case PrivvalRequest.SignVote(_, Vote vote, _) -> {
+            case PrivvalRequest.SignVote asked -> {
+                Vote vote = asked.vote();
                 int type = vote.messageType();
                 Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
                 yield asked(
                         vote.height(), vote.round(), type == step.messageType() ? step.toString() : "type " + type, vote.blockId());
             }
-            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
-                    asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
+            case PrivvalRequest.SignProposal asked -> {
+                Proposal proposal = asked.proposal();
+                yield asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
+            }
             case PrivvalRequest.SignRawBytes raw -> {
                 String uniqueId = cut(raw.uniqueId(), MAX_NAME);
                 int size = raw.rawBytes().size();
