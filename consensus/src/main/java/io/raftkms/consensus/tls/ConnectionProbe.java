@@ -158,7 +158,7 @@ public final class ConnectionProbe {
     /** @throws IOException if there is no TCP connection */
     private Seen attempt(MemberPort to, Duration limit) throws IOException {
         ClusterTrust members = new ClusterTrust(
-                material, clusterId, clock, MemberTls.ofMember(any -> true), known, (fault, why) -> {});
+                material, clusterId, clock, MemberTls.ofMember(_ -> true), known, (_, _) -> {});
         AtomicBoolean late = new AtomicBoolean();
         Socket connection =
                 HostConnection.open(to.address().host(), to.address().port(), limit);
@@ -201,13 +201,13 @@ public final class ConnectionProbe {
         }
         return stranger(chain)
                 .or(() -> otherMember(to, chain))
-                .or(() -> defect(chain.get(0), failure))
+                .or(() -> defect(chain.getFirst(), failure))
                 .orElseGet(this::refusal);
     }
 
     /** Empty if a trusted CA has issued the certificate to a member of this cluster. */
     private Optional<Seen> stranger(List<X509Certificate> chain) {
-        CertificateSubject subject = CertificateSubject.of(chain.get(0));
+        CertificateSubject subject = CertificateSubject.of(chain.getFirst());
         Optional<MemberId> member = subject.member();
         if (member.isEmpty()) {
             return Optional.of(new Seen(ConnectionStage.OTHER_PROGRAM));
@@ -254,13 +254,13 @@ public final class ConnectionProbe {
     }
 
     private Seen refusal() {
-        Instant until = material.get().chain().get(0).getNotAfter().toInstant();
+        Instant until = material.get().chain().getFirst().getNotAfter().toInstant();
         return new Seen(
                 ConnectionStage.CERTIFICATE_REFUSED, clock.instant().isAfter(until) ? "which expired at " + until : "");
     }
 
     private static Optional<Seen> otherMember(MemberPort to, List<X509Certificate> chain) {
-        return CertificateSubject.of(chain.get(0))
+        return CertificateSubject.of(chain.getFirst())
                 .member()
                 .filter(shown -> !to.member().orElse(shown.name()).equals(shown.name()))
                 .map(shown -> new Seen(ConnectionStage.OTHER_MEMBER, shown.name()));
@@ -280,7 +280,7 @@ public final class ConnectionProbe {
             return System.nanoTime() - sentNanos < limit.toNanos() / 4
                     ? ConnectionStage.LARGE_PACKETS_LOST
                     : ConnectionStage.STALLED;
-        } catch (IOException noReply) {
+        } catch (IOException _) {
             return ConnectionStage.STALLED;
         }
     }
@@ -309,7 +309,7 @@ public final class ConnectionProbe {
     private static void close(Socket connection) {
         try {
             connection.close();
-        } catch (IOException alreadyBroken) {
+        } catch (IOException _) {
             // The attempt ends either way.
         }
     }

@@ -8,7 +8,6 @@ import io.raftkms.consensus.names.HostConnection;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
-import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;
@@ -89,7 +88,7 @@ public final class MemberTls implements MemberCertificates {
         this.keys = new ReplaceableKey(material);
         this.peerPortKeys = new ReplaceableKey(material.showingAuthorities());
         this.trust = storedTrust(settings, () -> this.material, clock);
-        this.members = trusting(member -> true);
+        this.members = trusting(_ -> true);
     }
 
     private static MemberTrust storedTrust(MemberSettings settings, Supplier<TlsMaterial> material, Clock clock) {
@@ -137,7 +136,7 @@ public final class MemberTls implements MemberCertificates {
 
     @Override
     public CertificateFacts own() {
-        return CertificateFacts.of(material.chain().get(0));
+        return CertificateFacts.of(material.chain().getFirst());
     }
 
     @Override
@@ -205,7 +204,7 @@ public final class MemberTls implements MemberCertificates {
     public MemberId identify(SocketAddressText peerPort, Duration limit) throws IOException {
         List<MemberId> shown = new ArrayList<>();
         handshake(keys, trusting(shown::add), peerPort, limit);
-        return shown.get(0);
+        return shown.getFirst();
     }
 
     /** @param keys null to present no certificate */
@@ -279,7 +278,7 @@ public final class MemberTls implements MemberCertificates {
      * @param admitted whether the key of a relay's self-signed certificate is admitted under its name
      */
     public SslContext forPeerPort(Predicate<RelayIdentity> admitted) throws SSLException {
-        Predicate<X509Certificate> accepted = ofMember(any -> true)
+        Predicate<X509Certificate> accepted = ofMember(_ -> true)
                 .or(certificate -> RelayIdentity.of(certificate).isPresent());
         ClusterTrust issued = accepting(accepted);
         return forPort(peerPortKeys, new PeerPortTrust(issued, admitted));
@@ -486,7 +485,7 @@ public final class MemberTls implements MemberCertificates {
         private boolean isOfOtherAddress(X509Certificate certificate, CertificateException why) {
             try {
                 checkMember(certificate);
-            } catch (CertificateException another) {
+            } catch (CertificateException _) {
                 return false;
             }
             String reason = String.valueOf(why.getMessage());

@@ -30,27 +30,25 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The member certificates that a member or a relay refuses although the CA has issued them: all certificates of
- * removed members ({@link Removals}), and certificates that a renewal has replaced ({@link UsedCertificate}).
- *
- * <table>
- *   <caption>When a certificate is refused</caption>
- *   <tr><th>certificate<th>in a new connection<th>in an open connection
- *   <tr><td>of a removed member<td>at once<td>at once
- *   <tr><td>replaced by a renewal<td>at once<td>after {@link #GRACE}
- *   <tr><td>issued by a CA that has left ca.pem<td>at once, by the ordinary checks<td>after {@link #GRACE}
- * </table>
- *
- * <p>A certificate never replaces one from a successor of its CA. The old CA's key may be stolen, and must not be able
- * to block the change of the CA.
- *
- * <p>A removed member may still complete a handshake with a member's port. Every call then fails with the news of its
- * removal, so that it exits.
- *
- * <p>The knowledge is kept in {@code trust.json}. The file is never a reason to stop: if it is lost or damaged, the log
- * and the other members supply its content again. Questions never block, so the signing path may ask them.
- */
+/// The member certificates that a member or a relay refuses although the CA has issued them: all certificates of
+/// removed members ([Removals]), and certificates that a renewal has replaced ([UsedCertificate]).
+///
+/// When a certificate is refused:
+///
+/// | certificate                         | in a new connection             | in an open connection |
+/// |-------------------------------------|---------------------------------|-----------------------|
+/// | of a removed member                 | at once                         | at once               |
+/// | replaced by a renewal               | at once                         | after [#GRACE]        |
+/// | issued by a CA that has left ca.pem | at once, by the ordinary checks | after [#GRACE]        |
+///
+/// A certificate never replaces one from a successor of its CA. The old CA's key may be stolen, and must not be able to
+/// block the change of the CA.
+///
+/// A removed member may still complete a handshake with a member's port. Every call then fails with the news of its
+/// removal, so that it exits.
+///
+/// The knowledge is kept in `trust.json`. The file is never a reason to stop: if it is lost or damaged, the log and the
+/// other members supply its content again. Questions never block, so the signing path may ask them.
 public final class MemberTrust {
     /**
      * The time that both ends have to replace a connection after a renewal, so that no call fails. A renewed member
@@ -71,7 +69,7 @@ public final class MemberTrust {
     private final Map<MemberId, Newest> newest = new ConcurrentHashMap<>();
 
     private volatile Issuers issuers;
-    private volatile Consumer<MemberId> renewed = member -> {};
+    private volatile Consumer<MemberId> renewed = _ -> {};
     private volatile byte[] report;
     private Optional<Path> file = Optional.empty();
     private TrustFile saved;
@@ -163,7 +161,7 @@ public final class MemberTrust {
                 learnCertificates(stored);
                 report = current().encode();
             }
-        } catch (NoSuchFileException nothingSaved) {
+        } catch (NoSuchFileException _) {
             LOG.debug("{} does not exist yet", path);
         } catch (IOException e) {
             LOG.warn("cannot use {}, so it will be rebuilt from what the members know: {}", path, PlainCause.of(e));
@@ -214,7 +212,7 @@ public final class MemberTrust {
         return replacement(certificate, now)
                 .map(Newest::learned)
                 .or(() -> now.subjectOf(certificate).issuerDropped() ? Optional.of(now.changed()) : Optional.empty())
-                .filter(since -> canReconnect());
+                .filter(_ -> canReconnect());
     }
 
     private Optional<Newest> replacement(X509Certificate certificate, Issuers by) {
@@ -230,7 +228,7 @@ public final class MemberTrust {
      */
     private boolean canReconnect() {
         return clock.instant()
-                .isBefore(material.get().chain().get(0).getNotAfter().toInstant());
+                .isBefore(material.get().chain().getFirst().getNotAfter().toInstant());
     }
 
     /**
@@ -239,7 +237,7 @@ public final class MemberTrust {
      * @throws MemberFaultException {@link MessageCode#TLS_REVOKED}
      */
     void requireNotReplaced(MemberId self, TlsMaterial own, Path certificateFile) throws MemberFaultException {
-        X509Certificate certificate = own.chain().get(0);
+        X509Certificate certificate = own.chain().getFirst();
         Optional<UsedCertificate> newer = replacement(
                         certificate, issuers.changedTo(own.authorities(), clock.instant()))
                 .map(Newest::used)
@@ -325,7 +323,7 @@ public final class MemberTrust {
 
     private void noteOwnCertificate() {
         TlsMaterial own = material.get();
-        X509Certificate certificate = own.chain().get(0);
+        X509Certificate certificate = own.chain().getFirst();
         memberOf(certificate)
                 .filter(self -> isNews(self, certificate))
                 .ifPresent(self -> newest.put(self, new Newest(UsedCertificate.of(own), clock.instant())));

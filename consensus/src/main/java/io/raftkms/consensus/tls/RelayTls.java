@@ -38,7 +38,7 @@ public final class RelayTls {
         this.material = first;
         this.clock = clock;
         this.cluster =
-                CertificateSubject.of(first.chain().get(0)).organizations().get(0);
+                CertificateSubject.of(first.chain().getFirst()).organizations().getFirst();
         this.keys = new ReplaceableKey(first);
         this.trust = new MemberTrust(cluster, () -> material, clock);
         this.members = trusting(() -> material, refused);
@@ -46,7 +46,7 @@ public final class RelayTls {
     }
 
     private ClusterTrust trusting(Supplier<TlsMaterial> source, BiConsumer<MessageCode, String> refused) {
-        return new ClusterTrust(source, cluster, clock, MemberTls.ofMember(any -> true), trust, refused);
+        return new ClusterTrust(source, cluster, clock, MemberTls.ofMember(_ -> true), trust, refused);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class RelayTls {
     }
 
     public RelayIdentity identity() {
-        return RelayIdentity.of(material.chain().get(0)).orElseThrow();
+        return RelayIdentity.of(material.chain().getFirst()).orElseThrow();
     }
 
     public MemberTrust trust() {
@@ -143,7 +143,7 @@ public final class RelayTls {
             TlsMaterial fewer = now.trusting(now.authorities().stream()
                     .filter(authority -> !ignored.contains(CertificateFacts.of(authority)))
                     .toList());
-            MemberTls.handshake(keys, trusting(() -> fewer, (fault, detail) -> {}), member, limit);
+            MemberTls.handshake(keys, trusting(() -> fewer, (_, _) -> {}), member, limit);
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java runtime cannot use the CA certificates", e);
         }

@@ -5,12 +5,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.storage.SavedFile;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -33,8 +30,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -71,7 +66,7 @@ record TlsMaterial(
     /** Like {@link #read}, for a relay, whose certificate may be self-signed. */
     static TlsMaterial readOfRelay(MemberSettings.Tls files, Instant now) throws MemberFaultException {
         return read(files, now, (checks, authorities, chain) -> {
-            if (!RelayIdentity.isSelfSigned(chain.get(0))) {
+            if (!RelayIdentity.isSelfSigned(chain.getFirst())) {
                 checks.requireIssuedBy(authorities, chain, now);
             }
             checks.requireRelay();
@@ -90,7 +85,7 @@ record TlsMaterial(
         List<X509Certificate> chain = PemFiles.certificates(files.certificate());
         PrivateKey key = PemFiles.privateKey(files.key());
         RevokedCertificates revoked = RevokedCertificates.readNextTo(files.ca());
-        CertificateChecks checks = new CertificateChecks(files.certificate(), chain.get(0));
+        CertificateChecks checks = new CertificateChecks(files.certificate(), chain.getFirst());
         checks.requireValidAt(now);
         checks.requireMatching(key, files.key());
         subject.run(checks, authorities, chain);
@@ -140,7 +135,7 @@ record TlsMaterial(
      * issuer comes first, because the other end validates the chain up to the first certificate that it trusts.
      */
     TlsMaterial showingAuthorities() {
-        X509Certificate last = chain.get(chain.size() - 1);
+        X509Certificate last = chain.getLast();
         Stream<X509Certificate> shown = authorities.stream()
                 .filter(authority -> !chain.contains(authority))
                 .sorted(Comparator.comparing(authority -> !isSignedBy(last, authority)))
@@ -164,7 +159,7 @@ record TlsMaterial(
         try {
             certificate.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException another) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -180,7 +175,7 @@ record TlsMaterial(
     /** Does not contain the key. */
     @Override
     public String toString() {
-        return "TlsMaterial[" + chain.get(0).getSubjectX500Principal() + "]";
+        return "TlsMaterial[" + chain.getFirst().getSubjectX500Principal() + "]";
     }
 
     /**
@@ -305,7 +300,7 @@ record TlsMaterial(
                     return false;
                 }
                 for (List<?> name : names) {
-                    int type = (Integer) name.get(0);
+                    int type = (Integer) name.getFirst();
                     String value = String.valueOf(name.get(1));
                     if (type == SAN_DNS && value.toLowerCase(Locale.ROOT).equals(host.toLowerCase(Locale.ROOT))) {
                         return true;
@@ -329,7 +324,7 @@ record TlsMaterial(
         private static boolean sameAddress(String one, String other) {
             try {
                 return InetAddress.getByName(one).equals(InetAddress.getByName(other));
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 return false;
             }
         }
@@ -349,74 +344,6 @@ record TlsMaterial(
 
         private MemberFaultException fault(MessageCode fault, String what) {
             return new MemberFaultException(fault, "The certificate in " + file + " " + what + ".");
-        }
-    }
-
-    /**
-     * Certificates of this cluster that are refused before they expire, because somebody else may have their key.
-     * {@code revoked.txt}, in the same directory as ca.pem, lists one serial number per line, in hexadecimal as
-     * {@code cluster cert show} prints it. Any text after the number is a comment, and so is a line that begins with
-     * {@code #}. If the file does not exist, no certificate is revoked. Every incoming call is checked too, so revoked
-     * certificates cannot use open connections either.
-     */
-    record RevokedCertificates(Set<BigInteger> serials) {
-        static final String FILE = "revoked.txt";
-        private static final long MAX_BYTES = 256 * 1024;
-        private static final Pattern SERIAL = Pattern.compile("[0-9a-f]{1,40}");
-
-        RevokedCertificates {
-            serials = Set.copyOf(serials);
-        }
-
-        static RevokedCertificates readNextTo(Path ca) throws MemberFaultException {
-            Path file = ca.resolveSibling(FILE);
-            if (Files.notExists(file)) {
-                return new RevokedCertificates(Set.of());
-            }
-            Set<BigInteger> serials = new HashSet<>();
-            int number = 0;
-            for (String text : lines(file)) {
-                number++;
-                if (!text.isEmpty() && !text.startsWith("#")) {
-                    serials.add(serial(file, number, text.split("\\s", 2)[0]));
-                }
-            }
-            return new RevokedCertificates(serials);
-        }
-
-        boolean contains(BigInteger serial) {
-            return serials.contains(serial);
-        }
-
-        List<String> hexSerialNumbers() {
-            return new TreeSet<>(serials)
-                    .stream().map(serial -> serial.toString(16)).toList();
-        }
-
-        /**
-         * Reads the lines. Fails if the list is unreadable, because it is then unknown which certificates are revoked.
-         */
-        private static List<String> lines(Path file) throws MemberFaultException {
-            try {
-                if (Files.size(file) > MAX_BYTES) {
-                    throw invalid(file, "is larger than " + MAX_BYTES + " bytes", null);
-                }
-                return SavedFile.lines(file);
-            } catch (IOException e) {
-                throw invalid(file, "cannot be read: " + e.getMessage(), e);
-            }
-        }
-
-        private static BigInteger serial(Path file, int line, String word) throws MemberFaultException {
-            String hex = word.toLowerCase(Locale.ROOT).replace(":", "");
-            if (!SERIAL.matcher(hex).matches()) {
-                throw invalid(file, "does not contain a hexadecimal serial number on line " + line, null);
-            }
-            return new BigInteger(hex, 16);
-        }
-
-        private static MemberFaultException invalid(Path file, String what, Exception cause) {
-            return new MemberFaultException(MessageCode.TLS_INVALID, file + " " + what + ".", cause);
         }
     }
 }

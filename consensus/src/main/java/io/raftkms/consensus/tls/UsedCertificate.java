@@ -43,7 +43,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
             }
             Signature signing = signature(own.key());
             signing.initSign(own.key());
-            addStatement(signing, own.chain().get(0));
+            addStatement(signing, own.chain().getFirst());
             Base64.Encoder base64 = Base64.getEncoder();
             return new UsedCertificate(
                     own.chain(),
@@ -63,14 +63,14 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
                     .map(X509Certificate.class::cast)
                     .toList();
             return chain.isEmpty() ? Optional.empty() : Optional.of(new UsedCertificate(chain, notice));
-        } catch (GeneralSecurityException | RuntimeException unreadable) {
+        } catch (GeneralSecurityException | RuntimeException _) {
             // The JDK's parser also throws unchecked exceptions for some malformed certificates.
             return Optional.empty();
         }
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     Instant from() {
@@ -105,7 +105,7 @@ record UsedCertificate(List<X509Certificate> chain, Notice notice) {
             verifying.initVerify(certificate().getPublicKey());
             addStatement(verifying, certificate());
             return verifying.verify(Base64.getDecoder().decode(notice.signature()));
-        } catch (GeneralSecurityException | IllegalArgumentException unproven) {
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
             return false;
         }
     }

@@ -320,15 +320,16 @@ public record Configuration(
                         .home()
                         .resolve(written.get())
                         .normalize();
-            } catch (InvalidPathException e) {
+            } catch (InvalidPathException _) {
                 return written;
             }
             return Optional.of(keys.stream()
                     .map(Entry::value)
-                    .filter(key ->
-                            (key instanceof SoftsignSettings file && file.path().equals(path))
-                                    || (key instanceof ThresholdSettings share
-                                            && share.path().equals(path)))
+                    .filter(key -> switch (key) {
+                        case SoftsignSettings file -> file.path().equals(path);
+                        case ThresholdSettings share -> share.path().equals(path);
+                        case KeySettings.DeviceSettings _ -> false;
+                    })
                     .map(KeySettings::name)
                     .findFirst()
                     .orElse(path.toString()));
@@ -403,7 +404,7 @@ public record Configuration(
                                 CONFIGURATION_NO_KEY,
                                 named.get() + " is not a key of chain " + chainId + "; its keys are " + listed);
             } else {
-                return Optional.of(named.orElse(candidates.get(0)));
+                return Optional.of(named.orElse(candidates.getFirst()));
             }
             return Optional.empty();
         }

@@ -76,14 +76,14 @@ public final class TmkmsFile {
                 .forEach(chain -> string(chain.get("id")).forEach(id -> chains.putIfAbsent(id, chain)));
         tables(toml.get("validator")).forEach(node -> {
             if (node.get("chain_id") instanceof String id) {
-                nodesByChain.computeIfAbsent(id, none -> new ArrayList<>()).add(node);
+                nodesByChain.computeIfAbsent(id, _ -> new ArrayList<>()).add(node);
             }
         });
         for (KeyTable key : keys) {
             Stream.concat(string(key.toml().get("chain_id")), strings(key.toml().get("chain_ids")))
                     .distinct()
                     .forEach(id -> keysByChain
-                            .computeIfAbsent(id, none -> new ArrayList<>())
+                            .computeIfAbsent(id, _ -> new ArrayList<>())
                             .add(key));
         }
     }
@@ -92,10 +92,12 @@ public final class TmkmsFile {
     public static TmkmsFile read(Path file) {
         ConfigurationReading read = ConfigurationFile.read(
                 file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading, toml)));
-        if (read instanceof ConfigurationReading.OfTmkms valid) {
-            return valid.file();
-        }
-        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) read).problems()));
+        return switch (read) {
+            case ConfigurationReading.OfTmkms(TmkmsFile tmkms) -> tmkms;
+            case ConfigurationReading.Invalid invalid -> throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Valid _, ConfigurationReading.OfRelay _, ConfigurationReading.OfChains _ ->
+                    throw new IllegalStateException("not read as a file of tmkms");
+        };
     }
 
     public Path home() {
@@ -159,7 +161,7 @@ public final class TmkmsFile {
             throw new CommandException(Problem.failures(file, reading.problems()));
         }
         return new Chain(
-                settings.orElseThrow(), reading.tmkmsStates().get(0), nodes, List.copyOf(maxHeights), files, devices);
+                settings.orElseThrow(), reading.tmkmsStates().getFirst(), nodes, List.copyOf(maxHeights), files, devices);
     }
 
     /** A provider names chains in its own table, or in a list of keys. The name of that list differs by provider. */

@@ -67,7 +67,7 @@ public final class TrainingRun {
 
         NodeSettings node =
                 NodeSettings.defaults("training", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CHAIN);
-        FirstSignature first = new FirstSignature(observation -> {});
+        FirstSignature first = new FirstSignature(_ -> {});
         try (SimulatedValidator validator =
                 new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             InetSocketAddress address = (InetSocketAddress) validator.listen(Duration.ZERO);
@@ -77,7 +77,7 @@ public final class TrainingRun {
                 throw new IOException("the relay did not answer the node: " + relaySaid);
             }
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
-                    .run(height -> {});
+                    .run(_ -> {});
             // Otherwise a new leader would load these classes from the jars while votes wait.
             // On a slow disk no member may take over, and the archive is still useful.
             Poller.SYSTEM.start(TRANSFER, RETRY).until(() -> execute("cluster", "transfer", "-c", member) == 0);
@@ -114,7 +114,7 @@ public final class TrainingRun {
                 throw new IOException("the member of " + file + " did not start: " + said);
             }
         }
-        return files.get(0).toString();
+        return files.getFirst().toString();
     }
 
     private void startRelay(String member, int validator) throws IOException {
@@ -124,7 +124,7 @@ public final class TrainingRun {
         String invitation = repeat("cluster", "relay", "invite", RELAY, "-c", member);
         String created = command(printed("relay init ", invitation, "--out", relay.toString()));
         repeat(printed("cluster relay admit ", created, "-c", member));
-        int http = FreePorts.take(1).get(0);
+        int http = FreePorts.take(1).getFirst();
         // The relay's own port is no node, but a failed read loads the RPC client too.
         repeat(
                 "chain",

@@ -9,19 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Whether a chain of an earlier cluster is still awaited here, after a recovery or a growth. Until then its validator is
- * down, although neither the ledger nor a definition may name the chain.
- *
- * <table>
- * <caption>The recovery of a key; the first row that applies</caption>
- * <tr><td>the chain is removed or defined with another key, or the key is sealed<td>finished
- * <tr><td>the key is not enrolled, or has the pause of the recovery<td>unfinished
- * <tr><td>an operator has paused the key<td>finished
- * <tr><td>RPC has yet to confirm the mark<td>unfinished
- * <tr><td>otherwise<td>finished
- * </table>
- */
+/// Whether a chain of an earlier cluster is still awaited here, after a recovery or a growth. Until then its validator
+/// is down, although neither the ledger nor a definition may name the chain.
+///
+/// The recovery of a key; the first row that applies:
+///
+/// | if                                                                     | the recovery is |
+/// |------------------------------------------------------------------------|-----------------|
+/// | the chain is removed or defined with another key, or the key is sealed | finished        |
+/// | the key is not enrolled, or has the pause of the recovery              | unfinished      |
+/// | an operator has paused the key                                         | finished        |
+/// | RPC has yet to confirm the mark                                        | unfinished      |
+/// | otherwise                                                              | finished        |
 record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** Whether the key of a lost cluster is not enrolled here yet. */
     boolean awaitsRecovery() {
@@ -58,7 +57,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** The same advice, after the way out for a chain that will never return. */
     Advice orGiveUp(Advice advice) {
         Optional<InheritedKey> oneOfSeveral =
-                recovering().filter(key -> !chain.keys().isEmpty());
+                recovering().filter(_ -> !chain.keys().isEmpty());
         return Advice.of(
                 "if no signer will use the key on this chain again, run ",
                 Remedy.run("chain remove")
@@ -83,7 +82,7 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     /** A chain in raftkms.toml has its own advice, and ends when it is deleted there. */
     private Optional<InheritedKey> growing() {
         return awaited(report.procedures().flatMap(facts -> facts.growing().stream()))
-                .filter(key -> chain.isDefined());
+                .filter(_ -> chain.isDefined());
     }
 
     /** Another member's ledger may be older than that of the asked member. */
@@ -101,9 +100,9 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     static Optional<Problem> growthWithoutImport(ClusterReport report, List<ChainStatus> chains) {
         return report.procedures()
                 .flatMap(facts -> facts.growing().stream())
-                .filter(key -> chains.isEmpty() && !report.hasDefinedChains())
+                .filter(_ -> chains.isEmpty() && !report.hasDefinedChains())
                 .findFirst()
-                .map(key -> ChainState.NOT_ENROLLED.seen(
+                .map(_ -> ChainState.NOT_ENROLLED.seen(
                         "the growth is unfinished: no chain has been imported", NextStep.finishGrowth()));
     }
 }

@@ -21,16 +21,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keys by members: who has each key, and who can sign with it, as the members that answer report it.
- *
- * <table>
- * <caption>Each row includes the one before it</caption>
- * <tr><td>a member holds a key<td>its configuration has the key or a share file on that chain
- * <tr><td>the key works there<td>it has passed the member's own last test
- * <tr><td>the member can sign<td>it is no witness, and the other members' shares do not show that its share is outdated
- * </table>
- */
+/// Keys by members: who has each key, and who can sign with it, as the members that answer report it.
+///
+/// Each row includes the one before it:
+///
+/// | term                 | meaning                                                                                |
+/// |----------------------|----------------------------------------------------------------------------------------|
+/// | a member holds a key | its configuration has the key or a share file on that chain                            |
+/// | the key works there  | it has passed the member's own last test                                               |
+/// | the member can sign  | it is no witness, and the other members' shares do not show that its share is outdated |
 @NullMarked
 public final class KeyTable {
     /** A member can answer for its status while Raft hangs there. The leader sends heartbeats far more often than this. */
@@ -56,18 +55,18 @@ public final class KeyTable {
         Map<List<String>, Map<String, Boolean>> tested = new LinkedHashMap<>();
         for (ClusterReport.Member member : members) {
             for (MemberFacts.Key key : member.facts().keys()) {
-                tested.computeIfAbsent(List.of(key.chainId(), key.publicKey()), any -> new LinkedHashMap<>())
+                tested.computeIfAbsent(List.of(key.chainId(), key.publicKey()), _ -> new LinkedHashMap<>())
                         .put(member.name(), key.usable());
             }
             for (ShareFacts share : member.facts().shares()) {
-                shares.computeIfAbsent(share.publicKey(), any -> new TreeMap<>())
+                shares.computeIfAbsent(share.publicKey(), _ -> new TreeMap<>())
                         .put(member.name(), share);
             }
         }
         tested.forEach((key, passed) -> {
             List<String> holders = List.copyOf(passed.keySet());
-            Row row = new Row(key.get(0), key.get(1), holders, where(passed, works -> works));
-            rows.computeIfAbsent(row.chainId(), any -> new ArrayList<>()).add(row);
+            Row row = new Row(key.getFirst(), key.get(1), holders, where(passed, works -> works));
+            rows.computeIfAbsent(row.chainId(), _ -> new ArrayList<>()).add(row);
         });
         shares.keySet().forEach(key -> fitting.put(key, fit(current(key).orElseThrow())));
     }

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Whether the members serve a chain as the network that it is. This only reports: links and the leader refuse
- * what would be wrong bytes, and go on signing the votes that are right.
- *
- * <table>
- * <caption>The chain's network: the first row that applies</caption>
- * <tr><td>only one network has keys like the chain's<td>that one
- * <tr><td>the requests on a link have shown another network than the link's<td>that one
- * <tr><td>a member's setting names one<td>that one; before all others, one that needs a setting
- * <tr><td>a public chain of a network has this id<td>that one
- * </table>
- *
- * <p>A member that lacks the setting makes the chain's state while it leads or serves
- * the node. Until then it causes a warning.
- */
+/// Whether the members serve a chain as the network that it is. This only reports: links and the leader refuse what
+/// would be wrong bytes, and go on signing the votes that are right.
+///
+/// The chain's network: the first row that applies:
+///
+/// | if                                         | network                                               |
+/// |--------------------------------------------|-------------------------------------------------------|
+/// | only one network has keys like the chain's | that one                                              |
+/// | the requests on a link have shown another  | that one                                              |
+/// |   network than the link's                  |                                                       |
+/// | a member's setting names one               | that one; before all others, one that needs a setting |
+/// | a public chain of a network has this id    | that one                                              |
+///
+/// A member that lacks the setting makes the chain's state while it leads or serves the node. Until then it causes a
+/// warning.
 final class NetworkTroubles {
     /** Advice for a fork that neither its key, its id nor its requests show. */
     static final String IF_FORK =
@@ -71,7 +71,7 @@ final class NetworkTroubles {
     Optional<ChainTrouble> find() {
         return mismatch.filter(Mismatch::acute).map(acute -> {
             Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
-                    .filter(code -> chain.lastUnsigned()
+                    .filter(_ -> chain.lastUnsigned()
                             .filter(NetworkTroubles::isRefused)
                             .isPresent());
             boolean canSign = chain.signs() || (refusal.isEmpty() && ofKey().isEmpty());
@@ -115,7 +115,7 @@ final class NetworkTroubles {
                         .filter(age -> age < link.unsignedMs().orElseThrow())
                         .isPresent();
         return Optional.ofNullable(link.link().reasons().network())
-                .filter(name -> link.current() && !outdated)
+                .filter(_ -> link.current() && !outdated)
                 .flatMap(Network::named);
     }
 
@@ -136,7 +136,7 @@ final class NetworkTroubles {
 
     private Optional<Need> ofChainId() {
         return Network.ofChainId(chain.id())
-                .filter(network ->
+                .filter(_ ->
                         members.stream().allMatch(member -> setting(member).isEmpty()))
                 .map(network -> new Need(network, "its chain id belongs to " + network.title(), true));
     }
@@ -187,7 +187,7 @@ final class NetworkTroubles {
                                 + names(lacking)
                                 + aside
                                 + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": ",
-                        reloads.get(0))
+                        reloads.getFirst())
                 .then(reloads.subList(1, reloads.size()))
                 .then(restart);
     }

@@ -6,16 +6,16 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
 import java.util.Optional;
 
-/**
- * What to do about a member that does not answer.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><td>the number of voters is odd, or the last change was not an addition<td>cure the connection
- * <tr><td>the added member has never heard it<td>repeat the replacement
- * <tr><td>otherwise<td>cure the connection; the replacement is optional
- * </table>
- */
+/// What to do about a member that does not answer.
+///
+/// The first row that applies:
+///
+/// | if                                  | advice                                           |
+/// |-------------------------------------|--------------------------------------------------|
+/// | the number of voters is odd, or the | cure the connection                              |
+/// |   last change was not an addition   |                                                  |
+/// | the added member has never heard it | repeat the replacement                           |
+/// | otherwise                           | cure the connection; the replacement is optional |
 record SilentMember(ClusterReport report, ClusterReport.Member member) {
     Problem why() {
         Connections connections = report.assessment().connections();
@@ -24,7 +24,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
         Advice start = seen.isEmpty() ? connections.loadFirst(cure(seen)) : cure(seen);
         Optional<ClusterReport.Member> added = report.answering().stream()
                 .filter(one -> one.facts().arrival() != null)
-                .filter(one -> !member.listener() && report.voters().size() % 2 == 0)
+                .filter(_ -> !member.listener() && report.voters().size() % 2 == 0)
                 .findFirst();
         if (added.isEmpty()) {
             return ProblemKind.MEMBER_SILENT.seen(silence, start);

@@ -13,23 +13,22 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/**
- * Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of the
- * others. Apart from the first row, a chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
- * {@link LeavingNode} decides whether a node may be taken away.
- *
- * <table>
- * <caption>The first row that applies to a node</caption>
- * <tr><td>it asks at or above the mark from before a lowering, while another node follows a lower chain<td>on the old
- *     chain; the other nodes are not judged
- * <tr><td>its relay is silent, or no member has heard of it<td>relay down
- * <tr><td>it got a signature within {@link #GRACE_MS} of the chain's newest one<td>fit
- * <tr><td>it is connected, and has asked within {@link #LAG} blocks of the newest signed height<td>fit
- * <tr><td>its link is younger than {@link #GRACE_MS}, and has not failed<td>not judged yet
- * <tr><td>it is connected<td>behind
- * <tr><td>otherwise<td>down
- * </table>
- */
+/// Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of
+/// the others. Apart from the first row, a chain that does not sign is left to [ChainJudge]. These rows only warn, so
+/// they forgive a short lag: [LeavingNode] decides whether a node may be taken away.
+///
+/// The first row that applies to a node:
+///
+/// | if                                                                              | the node is                 |
+/// |---------------------------------------------------------------------------------|-----------------------------|
+/// | it asks at or above the mark from before a lowering, while another node follows | on the old chain; the other |
+/// |   a lower chain                                                                 |   nodes are not judged      |
+/// | its relay is silent, or no member has heard of it                               | relay down                  |
+/// | it got a signature within [#GRACE_MS] of the chain's newest one                 | fit                         |
+/// | it is connected, and has asked within [#LAG] blocks of the newest signed height | fit                         |
+/// | its link is younger than [#GRACE_MS], and has not failed                        | not judged yet              |
+/// | it is connected                                                                 | behind                      |
+/// | otherwise                                                                       | down                        |
 final class StandbyNodes {
     /** Covers a node's restart. On a fast chain it also covers the blocks that pass while a relay's report travels. */
     static final long GRACE_MS = TimeUnit.SECONDS.toMillis(30);
@@ -76,13 +75,13 @@ final class StandbyNodes {
             chain.unfitStandbys().stream()
                     .distinct()
                     .filter(node -> node.fault() != Fault.RELAY_DOWN || !isHeardOf(report, node.relay()))
-                    .forEach(node -> found.computeIfAbsent(node, first -> new ArrayList<>())
+                    .forEach(node -> found.computeIfAbsent(node, _ -> new ArrayList<>())
                             .add(chain.evidence().id()));
         }
         return found.entrySet().stream()
                 .map(entry -> warning(entry.getKey(), entry.getValue())
                         .ofRelay(entry.getKey().relay())
-                        .ofChain(entry.getValue().size() == 1 ? entry.getValue().get(0) : null))
+                        .ofChain(entry.getValue().size() == 1 ? entry.getValue().getFirst() : null))
                 .toList();
     }
 
@@ -107,16 +106,16 @@ final class StandbyNodes {
                 .values()
                 .forEach(links -> fault(links)
                         .map(fault -> new Unfit(
-                                fault, relayOf(links.get(0)), links.get(0).nodeHost()))
+                                fault, relayOf(links.getFirst()), links.getFirst().nodeHost()))
                         .ifPresent(unfit::add));
         return unfit;
     }
 
     private List<Unfit> onOldChain() {
-        if (chain.inUse().size() != 1 || chain.inUse().get(0).lowering() == null) {
+        if (chain.inUse().size() != 1 || chain.inUse().getFirst().lowering() == null) {
             return List.of();
         }
-        long oldMark = chain.inUse().get(0).lowering().from().height();
+        long oldMark = chain.inUse().getFirst().lowering().from().height();
         // A node that is only stuck below the old mark is quiet, and RPC shows the chain above it.
         boolean rpcIsLower = chain.isWatched() && chain.observed().orElseThrow().height() < oldMark - LAG;
         boolean lowerChain = chain.withRefusals().stream()
@@ -124,7 +123,7 @@ final class StandbyNodes {
                 .flatMap(AskedHeight::of)
                 .anyMatch(asked -> asked.height() < oldMark - LAG);
         return chain.withRefusals().stream()
-                .filter(link -> lowerChain)
+                .filter(_ -> lowerChain)
                 // A forgotten node may have fallen behind before the reset.
                 .filter(link -> AskedHeight.of(link).anyMatch(asked -> asked.height() >= oldMark)
                         || link.unsigned()
@@ -143,7 +142,7 @@ final class StandbyNodes {
         }
         Optional<HeldLink> used = links.stream().filter(HeldLink::admitted).findFirst();
         if (used.isPresent()) {
-            return used.filter(this::hadTime).map(link -> Fault.BEHIND);
+            return used.filter(this::hadTime).map(_ -> Fault.BEHIND);
         }
         if (links.stream().anyMatch(HeldLink::parked) && mayBeReachedTwice()) {
             return Optional.empty();
@@ -151,7 +150,7 @@ final class StandbyNodes {
         return links.stream()
                 .filter(link -> hadTime(link) || link.link().lastError() != null)
                 .findFirst()
-                .map(link -> Fault.DOWN);
+                .map(_ -> Fault.DOWN);
     }
 
     private boolean keepsUp(HeldLink link) {
@@ -225,6 +224,6 @@ final class StandbyNodes {
     }
 
     private static Remedy details(List<String> chains) {
-        return Remedy.run("cluster status").chain(chains.get(0)).asOptional();
+        return Remedy.run("cluster status").chain(chains.getFirst()).asOptional();
     }
 }

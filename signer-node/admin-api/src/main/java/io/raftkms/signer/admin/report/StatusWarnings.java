@@ -145,7 +145,7 @@ final class StatusWarnings {
         List<String> able = cluster.keys().signers(key);
         if (able.size() == 1 && !key.sealed()) {
             Problem alone = ProblemKind.NO_SPARE.seen(
-                    "only member " + able.get(0) + " still has the key of chain " + key.chainId()
+                    "only member " + able.getFirst() + " still has the key of chain " + key.chainId()
                             + ". If that member fails, signing stops, because a witness has no key",
                     "bring back the other members with the key, or replace them; see docs/members.md#replace-a-member");
             warnings.add(alone.ofChain(key.chainId()));
@@ -173,7 +173,7 @@ final class StatusWarnings {
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
         return chain.unsealed().stream()
-                .filter(key -> !chain.isRemoved())
+                .filter(_ -> !chain.isRemoved())
                 .filter(key -> report.unusedKeys().stream()
                         .noneMatch(unused -> unused.chainId().equals(chain.id())
                                 && unused.publicKey().equals(key.publicKey())));
@@ -211,7 +211,7 @@ final class StatusWarnings {
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
-                    .filter(last -> link.admitted() && chain.signs())
+                    .filter(_ -> link.admitted() && chain.signs())
                     .ifPresent(last -> warn.accept(ProblemKind.STANDBY_UNFIT.seen(
                             link.holder() + " refuses the votes of " + node
                                     + ", while another node's votes are signed: " + last.sentence(),

@@ -129,8 +129,8 @@ public final class AuditCommand extends CommandGroup {
             if (!result.asJson()) {
                 throw new CommandException(failures);
             }
-            result.print(verdict, out -> {});
-            return failures.get(0).code().exitCode().code();
+            result.print(verdict, _ -> {});
+            return failures.getFirst().code().exitCode().code();
         }
 
         private static void print(AuditVerdict verdict, PrintWriter out) {
@@ -210,7 +210,7 @@ public final class AuditCommand extends CommandGroup {
                 return text.contains("T")
                         ? Instant.parse(text)
                         : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 throw usage(text + " is not a valid time; use the format 2026-11-22 or 2026-11-22T12:00:00Z");
             }
         }

@@ -106,7 +106,7 @@ public final class WatchOption {
                 newest = OptionalLong.of(Math.max(newest.orElse(0), node.newest(chainId)));
             } catch (IOException e) {
                 failed.add(node + ": " + e.getMessage());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 failed.add(node + ": interrupted");
             }
@@ -145,7 +145,7 @@ public final class WatchOption {
 
     /** The arguments that name only the first node. */
     public String firstNodeArguments() {
-        return " --rpc " + Text.shellWord(rpc.get(0)) + ca.arguments();
+        return " --rpc " + Text.shellWord(rpc.getFirst()) + ca.arguments();
     }
 
     private List<NodeRpc> nodes() {

@@ -50,7 +50,7 @@ public final class Sudo {
         IExecutionStrategy run = program.getExecutionStrategy();
         program.setExecutionStrategy(parsed -> {
             List<CommandLine> path = parsed.asCommandLineList();
-            CommandLine command = path.get(path.size() - 1);
+            CommandLine command = path.getLast();
             if (asksForHelp(parsed)) {
                 return run.execute(parsed);
             }
@@ -166,23 +166,25 @@ public final class Sudo {
     }
 
     private static Grant.Kind kind(PathRole role, Path path, int owner) {
-        if (role == PathRole.OUTPUT) {
-            return Grant.Kind.WRITE;
-        }
-        if (role == PathRole.KEY_OUTPUT) {
-            return Grant.Kind.WRITE_KEY;
-        }
-        boolean ownerWrote = Stream.of(path, path.resolve("tmkms.toml"), path.resolve("config.yaml"))
+        return switch (role) {
+            case OUTPUT -> Grant.Kind.WRITE;
+            case KEY_OUTPUT -> Grant.Kind.WRITE_KEY;
+            case INDEX -> ownerWrote(path, owner) ? Grant.Kind.READ : Grant.Kind.READ_ANY;
+            case HOME, DATA, INPUT -> Grant.Kind.READ;
+        };
+    }
+
+    private static boolean ownerWrote(Path index, int owner) {
+        return Stream.of(index, index.resolve("tmkms.toml"), index.resolve("config.yaml"))
                 .flatMap(file -> Inode.find(file).stream())
                 .anyMatch(inode -> inode.uid() == owner);
-        return role == PathRole.INDEX && !ownerWrote ? Grant.Kind.READ_ANY : Grant.Kind.READ;
     }
 
     private static boolean isControlled(Path path, int owner, Set<Integer> groups) {
         try {
-            return PathWalk.of(path, true, (file, inode) -> FileServer.isControlled(inode, owner, groups))
+            return PathWalk.of(path, true, (_, inode) -> FileServer.isControlled(inode, owner, groups))
                     .stopped();
-        } catch (IOException reportedByTheCommand) {
+        } catch (IOException _) {
             return false;
         }
     }

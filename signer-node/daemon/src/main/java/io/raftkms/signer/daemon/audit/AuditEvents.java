@@ -82,58 +82,60 @@ final class AuditEvents {
             }
             chain.noteLogIndex(index);
             Command command = entry.command();
-            if (command instanceof Command.Noop) {
-                return;
-            }
             ObjectNode fields = fields().put("index", index)
                     .put("term", term)
                     .put("command", command.getClass().getSimpleName().toLowerCase(Locale.ROOT));
-            if (command instanceof Command.Reserve reserve && answer instanceof Answer.Decided decided) {
-                Reservation asked = reserve.reservation();
-                key(fields, reserve.key());
-                position(fields, asked.at());
-                decision(fields, decided.decision());
-                payload(fields, asked.signBytes());
-                chain.append("applied", fields);
-                if (isConflict(decided.decision())) {
-                    new Conflict(reserve.key(), Optional.empty(), OptionalLong.of(index), asked, reserved)
-                            .write(chain, alarm);
-                }
-                return;
-            }
-            if (command instanceof Command.Guess guess) {
-                key(fields, guess.key());
-                position(fields, guess.guess().at());
-                payload(fields, guess.signBytes());
-                chain.append("applied", fields.put("taken", answer.equals(new Answer.Guessed(true))));
-                return;
-            }
-            if (command instanceof Command.Return ended) {
-                key(fields, ended.key());
-                position(fields, ended.guess().at());
-                chain.append("applied", fields.put("ended", answer.equals(new Answer.Returned(true))));
-                return;
-            }
-            // Also fit for commands that later versions add: the encoded entry is complete, and the text says most of
-            // it.
             if (command instanceof Command.OnKey onKey) {
                 key(fields, onKey.key());
             }
-            if (command instanceof Command.Rotate rotate) {
-                fields.put("successor", name(rotate.successor()));
-            } else if (command instanceof Command.Define define) {
-                // The first line is the statement, and the second its signature.
-                fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
+            switch (command) {
+                case Command.Noop _ -> {}
+                case Command.Reserve reserve when answer instanceof Answer.Decided(Decision decision) -> {
+                    Reservation asked = reserve.reservation();
+                    position(fields, asked.at());
+                    decision(fields, decision);
+                    payload(fields, asked.signBytes());
+                    chain.append("applied", fields);
+                    if (isConflict(decision)) {
+                        new Conflict(reserve.key(), Optional.empty(), OptionalLong.of(index), asked, reserved)
+                                .write(chain, alarm);
+                    }
+                }
+                case Command.Guess guess -> {
+                    position(fields, guess.guess().at());
+                    payload(fields, guess.signBytes());
+                    chain.append("applied", fields.put("taken", answer.equals(new Answer.Guessed(true))));
+                }
+                case Command.Return ended -> {
+                    position(fields, ended.guess().at());
+                    chain.append("applied", fields.put("ended", answer.equals(new Answer.Returned(true))));
+                }
+                case Command.Enrol enrol -> {
+                    fields.put("enrolment", enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
+                    chain.append("applied", withEntry(fields, entry, answer));
+                }
+                case Command.Rotate rotate -> {
+                    fields.put("successor", name(rotate.successor()));
+                    chain.append("applied", withTextAndEntry(fields, entry, answer));
+                }
+                case Command.Define define -> {
+                    // The first line is the statement, and the second its signature.
+                    fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
+                    chain.append("applied", withTextAndEntry(fields, entry, answer));
+                }
+                case Command.Reserve _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Seal _, Command.Unseal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ ->
+                        chain.append("applied", withTextAndEntry(fields, entry, answer));
             }
-            if (command instanceof Command.Enrol enrol) {
-                fields.put("enrolment", enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
-            } else {
-                fields.put("text", text(plain(command)));
-            }
-            fields.put("answer", text(plain(answer)))
-                    .put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
-            chain.append("applied", fields);
         };
+    }
+
+    /** Fits every command: the encoded entry is complete, and the text says most of it. */
+    private static ObjectNode withTextAndEntry(ObjectNode fields, Entry entry, Answer answer) {
+        return withEntry(fields.put("text", text(plain(entry.command()))), entry, answer);
+    }
+
+    private static ObjectNode withEntry(ObjectNode fields, Entry entry, Answer answer) {
+        return fields.put("answer", text(plain(answer))).put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
     }
 
     /** As text, without the object identities that some texts contain. */
@@ -143,7 +145,7 @@ final class AuditEvents {
 
     /** A snapshot replaced the state. */
     static AuditEvent restored(long index) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             if (index > chain.coveredIndex()) {
                 ObjectNode fields = fields().put("why", "snapshot")
                         .put("from_index", chain.coveredIndex() + 1)
@@ -186,7 +188,7 @@ final class AuditEvents {
         Optional<String> rawBytes = Optional.of(request.rawBytes())
                 .filter(raw -> raw.size() <= MAX_RAW_BYTES)
                 .map(AuditEvents::hex);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             fields.put("validator", text(validator));
@@ -201,13 +203,13 @@ final class AuditEvents {
 
     /** Another member passed an operator's command on to this one, the leader. */
     static AuditEvent forwarded(String from, String path) {
-        return (chain, alarm) ->
+        return (chain, _) ->
                 chain.append("forwarded", fields().put("from", from).put("command", path));
     }
 
     /** The operator's word has replaced a check of a key's earlier votes. */
     static AuditEvent override(KeyId key, String detail) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             chain.append("override", fields.put("detail", text(detail)));
@@ -215,7 +217,7 @@ final class AuditEvents {
     }
 
     static AuditEvent statements(KeyId key, List<Statement> made) {
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             String names = made.stream()
@@ -227,7 +229,7 @@ final class AuditEvents {
 
     /** A key or a share left or reached this member. */
     static AuditEvent keyPushed(String action, String other, ConsensusPublicKey key, String detail) {
-        return (chain, alarm) -> chain.append(
+        return (chain, _) -> chain.append(
                 "push",
                 fields().put("action", action)
                         .put("peer", other)
@@ -237,7 +239,7 @@ final class AuditEvents {
 
     /** Something happened to this member's share of a key. */
     static AuditEvent shares(String action, ConsensusPublicKey key, String detail) {
-        return (chain, alarm) -> chain.append(
+        return (chain, _) -> chain.append(
                 "shares",
                 fields().put("action", action)
                         .put("address", ConsensusAddress.of(key).hex())
@@ -249,7 +251,7 @@ final class AuditEvents {
         Consumer<ObjectNode> asker = link(link);
         Consumer<ObjectNode> asked = asked(request);
         boolean dated = !(request instanceof PrivvalRequest.SignRawBytes);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields();
             key(fields, key);
             asker.accept(fields);
@@ -272,7 +274,7 @@ final class AuditEvents {
         String chainId = link.chainId();
         Consumer<ObjectNode> asker = link(link);
         Consumer<ObjectNode> asked = asked(request);
-        return (chain, alarm) -> {
+        return (chain, _) -> {
             ObjectNode fields = fields().put("chain", text(chainId));
             asker.accept(fields);
             asked.accept(fields);
@@ -389,18 +391,12 @@ final class AuditEvents {
     private record Proposed(BlockId block, Instant time, OptionalLong polRound, BlockId blob) {
         /** Empty for anything other than a vote or a proposal. */
         static Optional<Proposed> of(ByteString signBytes) {
-            return CanonicalMessage.parse(signBytes).flatMap(message -> {
-                if (message instanceof CanonicalVote vote) {
-                    return Optional.of(
-                            new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
-                }
-                return message instanceof CanonicalProposal proposal
-                        ? Optional.of(new Proposed(
-                                proposal.blockId(),
-                                proposal.timestamp(),
-                                OptionalLong.of(proposal.polRound()),
-                                proposal.blobId()))
-                        : Optional.empty();
+            return CanonicalMessage.parse(signBytes).flatMap(message -> switch (message) {
+                case CanonicalVote vote ->
+                        Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
+                case CanonicalProposal proposal -> Optional.of(new Proposed(
+                        proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound()), proposal.blobId()));
+                case CanonicalMessage.CanonicalExtension _ -> Optional.empty();
             });
         }
 
@@ -481,12 +477,12 @@ final class AuditEvents {
     }
 
     private static void decision(ObjectNode to, Decision decision) {
-        if (decision instanceof Decision.Refuse refuse) {
-            to.put("decision", "refuse")
-                    .put("reason", refuse.reason().name().toLowerCase(Locale.ROOT))
-                    .put("last", refuse.last().toString());
-        } else {
-            to.put("decision", decision instanceof Decision.Reserve ? "reserve" : "reuse");
+        switch (decision) {
+            case Decision.Reserve _ -> to.put("decision", "reserve");
+            case Decision.Reuse _ -> to.put("decision", "reuse");
+            case Decision.Refuse(RefusalReason reason, HeightRoundStep last) -> to.put("decision", "refuse")
+                    .put("reason", reason.name().toLowerCase(Locale.ROOT))
+                    .put("last", last.toString());
         }
     }
 
@@ -507,31 +503,32 @@ final class AuditEvents {
 
     /** Takes the fields out of a request, even out of one that no rule would accept. */
     private static Consumer<ObjectNode> asked(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote asked) {
-            Vote vote = asked.vote();
-            int type = vote.messageType();
-            Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
-            return asked(
-                    vote.height(),
-                    vote.round(),
-                    type == step.messageType() ? step.toString() : "type " + type,
-                    vote.blockId());
-        }
-        if (request instanceof PrivvalRequest.SignProposal asked) {
-            Proposal proposal = asked.proposal();
-            return asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
-        }
-        if (request instanceof PrivvalRequest.SignRawBytes raw) {
-            String uniqueId = cut(raw.uniqueId(), MAX_NAME);
-            int size = raw.rawBytes().size();
-            String sha256 = Sha256.hex(raw.rawBytes().toByteArray());
-            return to -> to.put("request", "rawbytes")
-                    .put("unique_id", uniqueId)
-                    .put("bytes", size)
-                    .put("sha256", sha256);
-        }
-        String kind = request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
-        return to -> to.put("request", kind);
+        return switch (request) {
+            case PrivvalRequest.SignVote asked -> {
+                Vote vote = asked.vote();
+                int type = vote.messageType();
+                Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
+                yield asked(
+                        vote.height(), vote.round(), type == step.messageType() ? step.toString() : "type " + type, vote.blockId());
+            }
+            case PrivvalRequest.SignProposal asked -> {
+                Proposal proposal = asked.proposal();
+                yield asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
+            }
+            case PrivvalRequest.SignRawBytes raw -> {
+                String uniqueId = cut(raw.uniqueId(), MAX_NAME);
+                int size = raw.rawBytes().size();
+                String sha256 = Sha256.hex(raw.rawBytes().toByteArray());
+                yield to -> to.put("request", "rawbytes")
+                        .put("unique_id", uniqueId)
+                        .put("bytes", size)
+                        .put("sha256", sha256);
+            }
+            case PrivvalRequest.PubKey _, PrivvalRequest.Ping _, PrivvalRequest.RawBytes _ -> {
+                String kind = request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+                yield to -> to.put("request", kind);
+            }
+        };
     }
 
     private static Consumer<ObjectNode> asked(long height, int round, String step, BlockId block) {

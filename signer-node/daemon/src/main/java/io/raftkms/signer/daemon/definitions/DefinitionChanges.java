@@ -88,7 +88,7 @@ final class DefinitionChanges {
                         .map(one -> isCurrent(one) ? one : sign(one.change(), signer, trust))
                         .toList();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw unconfirmed(open);
         }
@@ -172,7 +172,7 @@ final class DefinitionChanges {
     private static CommandException unconfirmed(List<Signed> open) {
         return new CommandException(
                 MessageCode.OUTCOME_UNKNOWN,
-                "no leader has confirmed the definition " + open.get(0).change().name()
+                "no leader has confirmed the definition " + open.getFirst().change().name()
                         + (open.size() > 1 ? " and " + (open.size() - 1) + " more" : "") + " in time");
     }
 }

@@ -139,7 +139,7 @@ final class RelayCalls {
         FromRelay said;
         try {
             said = FromRelay.read(report, allowed);
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException _) {
             return ToRelay.refusing(self, "the relay's report cannot be read");
         }
         Optional<String> belowFloor = UpgradeFloor.check("relay " + relay.name(), said.version());
@@ -201,7 +201,7 @@ final class RelayCalls {
         }
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {
-            warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others use" : " uses")
+            warnings.add("chain " + withheld.getFirst() + (withheld.size() > 1 ? " and others use" : " uses")
                     + " this relay, but the relay's key is not admitted. To get the command that admits the key, go"
                     + " to the relay's host and run " + Remedy.named("config check") + " on relay.toml");
         }

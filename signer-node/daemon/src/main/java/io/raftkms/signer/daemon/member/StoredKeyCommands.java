@@ -107,10 +107,10 @@ final class StoredKeyCommands {
         VerifiedKey key = form.inUse();
         Optional<String> fault = form.isShare()
                 ? key.selfTest(TEST)
-                        .thenApply(report -> key.trouble(Duration.ZERO))
+                        .thenApply(_ -> key.trouble(Duration.ZERO))
                         .join()
                 : key.signTestMessage(TEST)
-                        .handle((signed, failure) ->
+                        .handle((_, failure) ->
                                 Optional.ofNullable(failure).map(PlainCause::of))
                         .join();
         if (fault.isPresent()) {
@@ -183,7 +183,7 @@ final class StoredKeyCommands {
     /** A member that never had the key of a former chain can delete it too, so that no push brings it. */
     private Optional<ConsensusPublicKey> formerKey(String address) {
         return Stream.concat(
-                        definedKeys(chain -> true),
+                        definedKeys(_ -> true),
                         cluster.member().ledger().keys().stream().map(KeyState::key))
                 .filter(id -> isOf(id, address))
                 .map(KeyId::publicKey)
@@ -247,10 +247,8 @@ final class StoredKeyCommands {
 
     private Configuration onDisk() {
         Path file = running().file();
-        ConfigurationReading reading = ConfigurationFile.read(file);
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return valid.configuration();
-        }
-        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) reading).problems()));
+        return ConfigurationFile.read(file)
+                .requireMember(problems -> new CommandException(Problem.failures(file, problems)))
+                .configuration();
     }
 }

@@ -122,7 +122,7 @@ public final class LinkMetrics implements LinkEvents {
     /** Drops every series of these chains from the registry. */
     public void removeChains(Set<String> chains) {
         registry.removeChains(chains);
-        seen.removeIf(link -> chains.contains(link.get(0)));
+        seen.removeIf(link -> chains.contains(link.getFirst()));
         chains.forEach(chain -> KINDS.forEach(kind -> signatures.remove(chain, kind)));
     }
 
@@ -133,15 +133,13 @@ public final class LinkMetrics implements LinkEvents {
 
     /** The value of the label {@code kind}. */
     static String kind(PrivvalRequest request) {
-        if (request instanceof PrivvalRequest.SignVote vote) {
-            return vote.vote().messageType() == 1 ? "prevote" : "precommit";
-        }
-        if (request instanceof PrivvalRequest.SignProposal) {
-            return "proposal";
-        }
-        return request instanceof PrivvalRequest.PubKey
-                ? "public_key"
-                : request instanceof PrivvalRequest.Ping ? "ping" : "raw";
+        return switch (request) {
+            case PrivvalRequest.SignVote vote -> vote.vote().messageType() == 1 ? "prevote" : "precommit";
+            case PrivvalRequest.SignProposal _ -> "proposal";
+            case PrivvalRequest.PubKey _ -> "public_key";
+            case PrivvalRequest.Ping _ -> "ping";
+            case PrivvalRequest.RawBytes _, PrivvalRequest.SignRawBytes _ -> "raw";
+        };
     }
 
     /** Adds the gauges about these links. */
@@ -176,6 +174,6 @@ public final class LinkMetrics implements LinkEvents {
                         .map(error -> List.of(link.id().chainId(), error.code().word()))
                         .stream())
                 .collect(Collectors.groupingBy(labels -> labels, Collectors.counting()))
-                .forEach((labels, count) -> readings.add(count, labels.get(0), labels.get(1)));
+                .forEach((labels, count) -> readings.add(count, labels.getFirst(), labels.get(1)));
     }
 }

@@ -166,7 +166,7 @@ final class ChainRecorder {
             if (read.isEmpty() || !sources.mayAsk()) {
                 return;
             }
-            resume(read.get(0));
+            resume(read.getFirst());
         }
         read.forEach(this::offer);
         takeInOrder();
@@ -264,7 +264,7 @@ final class ChainRecorder {
                 goBackTo(first);
             }
             searched = true;
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             retry.failed();
             searched = retry.failures() >= READ_ATTEMPTS;
         }
@@ -282,7 +282,7 @@ final class ChainRecorder {
             for (long height : heights.subList(Math.max(0, heights.size() - VOTES_AFTER), heights.size())) {
                 earlier.addLast(sources.read(height));
             }
-        } catch (IOException pruned) {
+        } catch (IOException _) {
             // The votes after the outage will show the timing.
         }
     }
@@ -300,7 +300,7 @@ final class ChainRecorder {
                 }
                 try {
                     block = sources.read(next);
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     skipIfHopeless();
                     return;
                 }
@@ -365,7 +365,7 @@ final class ChainRecorder {
             return;
         }
         long from =
-                Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height();
+                Objects.requireNonNullElse(earlier.peekFirst(), blocks.getFirst()).height();
         long sinceMs = rolledBackMs.isPresent() ? rolledBackMs.getAsLong() + readOffsetMs : Long.MIN_VALUE;
         MissEvidence evidence = new MissEvidence(sources.observe(from), sinceMs);
         askedMs = nowMs.getAsLong();
@@ -453,9 +453,9 @@ final class ChainRecorder {
                 misses.stream().filter(miss -> miss.seen() == null).toList());
         return new BlockPage(
                 chainId,
-                blocks.get(0).block().height(),
+                blocks.getFirst().block().height(),
                 marks.toString(),
-                blocks.get(blocks.size() - 1).block().timeMs(),
+                blocks.getLast().block().timeMs(),
                 Stream.concat(misses.stream().filter(miss -> miss.seen() != null), brief.stream())
                         .toList());
     }

@@ -21,27 +21,30 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Names the cause of each missed block and lost proposal, in the order of the blocks. It looks at the time from when the
- * signature was due until it was made, or until the next block.
- *
- * <table>
- * <caption>The first row that applies decides</caption>
- * <tr><td>the block is part of a takeover<td>takeover
- * <tr><td>the request was refused, and not merely for being late<td>cluster
- * <tr><td>the signature was made in time, or many other validators were late too<td>not included; node if it stopped right afterwards
- * <tr><td>the node did not listen, was syncing, or hung before and after another part's fault<td>node
- * <tr><td>no member had a leader<td>cluster
- * <tr><td>no member heard the relay<td>relay
- * <tr><td>the sum of the node's waits was too much for the chain, and the node was not silent for longer<td>see {@link NodeWaits}
- * <tr><td>the process with the link did not run<td>relay or cluster
- * <tr><td>the node has just had to wait for its signer, and was catching up<td>the cause of that wait
- * <tr><td>the node was silent<td>node; unknown if the way to it was not measured or not observed
- * </table>
- *
- * <p>Recovery from an outage is slow: connections are opened again, and the node asks for old votes back to back. So for a
- * while, slowness does not move the blame to another part.
- */
+/// Names the cause of each missed block and lost proposal, in the order of the blocks. It looks at the time from when
+/// the signature was due until it was made, or until the next block.
+///
+/// The first row that applies decides:
+///
+/// | if                                                                     | cause                                  |
+/// |------------------------------------------------------------------------|----------------------------------------|
+/// | the block is part of a takeover                                        | takeover                               |
+/// | the request was refused, and not merely for being late                 | cluster                                |
+/// | the signature was made in time, or many other validators were late too | not included; node if it stopped right |
+/// |                                                                        |   afterwards                           |
+/// | the node did not listen, was syncing, or hung before and after another | node                                   |
+/// |   part's fault                                                         |                                        |
+/// | no member had a leader                                                 | cluster                                |
+/// | no member heard the relay                                              | relay                                  |
+/// | the sum of the node's waits was too much for the chain, and the node   | see [NodeWaits]                        |
+/// |   was not silent for longer                                            |                                        |
+/// | the process with the link did not run                                  | relay or cluster                       |
+/// | the node has just had to wait for its signer, and was catching up      | the cause of that wait                 |
+/// | the node was silent                                                    | node; unknown if the way to it was not |
+/// |                                                                        |   measured or not observed             |
+///
+/// Recovery from an outage is slow: connections are opened again, and the node asks for old votes back to back. So for
+/// a while, slowness does not move the blame to another part.
 @NullMarked
 final class MissJudge {
     /** The least time that a recovery may take. After a longer fault, it may take as long as the fault. */
@@ -100,7 +103,7 @@ final class MissJudge {
         if (inTakeover) {
             MissFinding takeover = MissFinding.of(MissReason.TAKEOVER);
             lostProposal(block, before).ifPresent(lost -> misses.add(lost.miss(Miss.PROPOSAL, takeover)));
-            block.absent().ifPresent(key -> misses.add(vote(block).miss(Miss.BLOCK, takeover)));
+            block.absent().ifPresent(_ -> misses.add(vote(block).miss(Miss.BLOCK, takeover)));
             fault = Optional.empty();
             return misses;
         }
@@ -125,7 +128,7 @@ final class MissJudge {
                 : vote.whyFailed()
                         .or(() -> next.filter(one ->
                                         one.absent().isPresent() && vote(one).hasNodeStopped())
-                                .map(stopped -> MissFinding.of(MissReason.SIGNATURE_UNUSED)))
+                                .map(_ -> MissFinding.of(MissReason.SIGNATURE_UNUSED)))
                         .or(() -> inARow ? vote.unusualWait() : Optional.empty())
                         .orElse(notIncluded);
         misses.add(vote.miss(Miss.BLOCK, found));
@@ -156,7 +159,7 @@ final class MissJudge {
         long end = pace.dueMs(block);
         long begin = before.map(one -> Math.min(end, pace.dueMs(one) + pace.blockMs()))
                 .orElse(end);
-        Asked first = proposals.get(0);
+        Asked first = proposals.getFirst();
         return Optional.of(new Missing(
                 block,
                 first.key(),
@@ -321,7 +324,7 @@ final class MissJudge {
                             MissReason.NO_LEADER))
                     // A relay needs a moment to find members that were away.
                     .or(() -> link(ObservedState.RELAY_SILENT, MissReason.RELAY_SILENT)
-                            .filter(silent -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
+                            .filter(_ -> !blamed.equals(Optional.of(MissCause.CLUSTER)))
                             .map(silent -> silent.in(node.relayAt(window.toMs()).orElse(null))));
         }
 
@@ -398,7 +401,7 @@ final class MissJudge {
             if (needed.isEmpty()) {
                 return MissFinding.of(MissReason.DID_NOT_ASK);
             }
-            boolean late = needed.get(0).arrivedMs() > window.fromMs() + graceMs || needed.size() == 1;
+            boolean late = needed.getFirst().arrivedMs() > window.fromMs() + graceMs || needed.size() == 1;
             return MissFinding.of(late ? MissReason.ASKED_LATE : MissReason.SIGNATURE_UNUSED);
         }
 
@@ -456,7 +459,7 @@ final class MissJudge {
                 link.filter(Condition::relayed)
                         .map(one -> one.state() != ObservedState.RELAY_SILENT)
                         .orElse(null),
-                evidence.leaderAt(ms).map(state -> !evidence.isLeaderless(ms)).orElse(null),
+                evidence.leaderAt(ms).map(_ -> !evidence.isLeaderless(ms)).orElse(null),
                 requests);
     }
 

@@ -48,19 +48,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
- * who leads, which chains there are, and who the members are now. {@link LinkKeys} derives the links' keys from the answers.
- *
- * <table>
- * <caption>The order in which members are asked for a signature</caption>
- * <tr><td>a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to
- *     it</td></tr>
- * <tr><td>the leader</td></tr>
- * <tr><td>the other members that answer and have the key, the nearest first</td></tr>
- * <tr><td>all others: they may be back by now</td></tr>
- * </table>
- */
+/// What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
+/// who leads, which chains there are, and who the members are now. [LinkKeys] derives the links' keys from the answers.
+///
+/// The order in which members are asked for a signature:
+///
+/// 1. a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to it
+/// 2. the leader
+/// 3. the other members that answer and have the key, the nearest first
+/// 4. all others: they may be back by now
 public final class KnownMembers implements RelayTargets, AutoCloseable {
     static final Duration PAUSE = Duration.ofSeconds(1);
     /** While there is no leader or no answer, a change has to be noticed sooner. */
@@ -92,7 +88,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     private Function<JournalCursor, FromRelay> report;
     private Consumer<List<RelayChain>> chainsChanged;
-    private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
+    private Consumer<Set<SocketAddressText>> askingChanged = _ -> {};
 
     private Set<SocketAddressText> asking = Set.of();
     private volatile List<RelayChain> chains = List.of();
@@ -225,7 +221,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
         contact.channel
                 .status(own, firstOutcome.isDone() && !contact.busy ? ANSWER : SLOW_ANSWER)
-                .whenComplete((reply, failure) -> contact.journal = failure == null && told.journal() != null
+                .whenComplete((_, failure) -> contact.journal = failure == null && told.journal() != null
                         ? contact.journal.delivered(told.journal())
                         : contact.journal.failed())
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
@@ -348,10 +344,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                         contact.said().hearsLeader() && contact.said().chains() != null)
                 .toList();
         List<ToRelay> informed = sources.stream().map(MemberContact::said).toList();
-        if (informed.isEmpty() || informed.get(0).chains().equals(chains)) {
+        if (informed.isEmpty() || informed.getFirst().chains().equals(chains)) {
             return;
         }
-        ToRelay first = informed.get(0);
+        ToRelay first = informed.getFirst();
         boolean agree = informed.stream().allMatch(said -> said.chains().equals(first.chains()));
         boolean onlyAdds = Set.copyOf(first.chains()).containsAll(chains);
         // relay.toml can name a member under a second address.
@@ -392,7 +388,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                 .toList();
         Set<RelayTarget> order = new LinkedHashSet<>();
         able.stream()
-                .filter(one -> able.get(0).leads() && one.isMuchNearerThan(able.get(0)))
+                .filter(one -> able.getFirst().leads() && one.isMuchNearerThan(able.getFirst()))
                 .findFirst()
                 .ifPresent(order::add);
         order.addAll(able);

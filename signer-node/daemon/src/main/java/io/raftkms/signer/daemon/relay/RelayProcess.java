@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import java.util.function.Function;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
@@ -173,7 +174,7 @@ public final class RelayProcess implements AutoCloseable {
         RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
         relay.waiting = true;
         // Dial only after a member has answered: older nodes lose 3 s on each dead connection in their queue.
-        relay.recalled.forget(any -> true);
+        relay.recalled.forget(_ -> true);
         relay.admin.choosePort(OptionalInt.of(inheritedPort));
         relay.admin.rehearse();
         RelayRehearsal.run(relay.timer, random);
@@ -212,7 +213,7 @@ public final class RelayProcess implements AutoCloseable {
                 timer,
                 System::nanoTime);
         // One member can tell a relay who the voters are, so the list would add nothing to the certificates.
-        trust = new TrustExchange("relay-trust", tls.trust(), members::askForTrust, anyMember -> true);
+        trust = new TrustExchange("relay-trust", tls.trust(), members::askForTrust, _ -> true);
         journal = RequestJournal.ofRelay(tls.identity().name(), System::nanoTime);
         PeriodicCheck.start(timer, RequestJournal.TICK, "the journal of requests", journal::tick);
         links = new ValidatorLinks(
@@ -228,8 +229,8 @@ public final class RelayProcess implements AutoCloseable {
                                 new OwnContradictions(new Contradictions(DeclaredNodes.NONE, this::contradicted))),
                         clock,
                         HostNames.ofTheSystem()::addresses,
-                        chain -> true,
-                        chain -> false),
+                        _ -> true,
+                        _ -> false),
                 random,
                 new Silence());
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
@@ -358,14 +359,13 @@ public final class RelayProcess implements AutoCloseable {
             // The new process may have read the files already.
             throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the relay is being updated");
         }
-        ConfigurationReading reading = ConfigurationFile.readRelay(configuration.file());
-        List<Problem> problems = reading instanceof ConfigurationReading.Invalid invalid
-                ? invalid.problems()
-                : ((ConfigurationReading.OfRelay) reading).configuration().mistakes();
-        if (!problems.isEmpty()) {
-            throw new CommandException(Problem.failures(configuration.file(), problems));
+        Function<List<Problem>, CommandException> refusal =
+                problems -> new CommandException(Problem.failures(configuration.file(), problems));
+        RelayConfiguration next = ConfigurationFile.readRelay(configuration.file()).requireRelay(refusal).configuration();
+        List<Problem> mistakes = next.mistakes();
+        if (!mistakes.isEmpty()) {
+            throw refusal.apply(mistakes);
         }
-        RelayConfiguration next = ((ConfigurationReading.OfRelay) reading).configuration();
         List<String> needsRestart = new ArrayList<>();
         if (!next.members().equals(configuration.members()) || !next.http().equals(configuration.http())) {
             needsRestart.add("[relay]");

@@ -137,7 +137,7 @@ public final class DemoCluster implements AutoCloseable {
 
     /** Waits for a leader and returns its name; asks all members that run. */
     public String awaitLeader() {
-        return await("no leader was elected", report -> true);
+        return await("no leader was elected", _ -> true);
     }
 
     /**
@@ -178,17 +178,15 @@ public final class DemoCluster implements AutoCloseable {
     Optional<ClusterReport> report(String name) {
         try (AdminClient client = client(name)) {
             return Optional.of(client.get(AdminRoute.STATUS));
-        } catch (CommandException notYet) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }
 
     private AdminClient client(String name) {
-        ConfigurationReading reading = ConfigurationFile.read(home(name));
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return new AdminClient(valid.configuration().admin().socket());
-        }
-        throw new IllegalStateException("the demo wrote an invalid configuration: " + home(name));
+        ConfigurationReading.Valid valid = ConfigurationFile.read(home(name))
+                .requireMember(_ -> new IllegalStateException("the demo wrote an invalid configuration: " + home(name)));
+        return new AdminClient(valid.configuration().admin().socket());
     }
 
     @Override

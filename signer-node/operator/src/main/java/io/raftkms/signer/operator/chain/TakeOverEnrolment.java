@@ -34,17 +34,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the evidence for a takeover, and runs the member's plans with it. The plans have all the rules and questions.
- *
- * <table>
- * <caption>The evidence; the first row that applies</caption>
- * <tr><td>an option names it<td>that evidence
- * <tr><td>the member's configuration leads to a state file of tmkms, and the key is not enrolled yet<td>that file, unless a
- *     block has a later signature. The operator sees its position and age, and may decline it. A script must name it
- * <tr><td>otherwise<td>the chain's height, which RPC or the node's requests confirm
- * </table>
- */
+/// Finds the evidence for a takeover, and runs the member's plans with it. The plans have all the rules and questions.
+///
+/// The evidence; the first row that applies:
+///
+/// | if                               | evidence                                                               |
+/// |----------------------------------|------------------------------------------------------------------------|
+/// | an option names it               | that evidence                                                          |
+/// | the member's configuration leads | that file, unless a block has a later signature. The operator sees its |
+/// |   to a state file of tmkms, and  |   position and age, and may decline it. A script must name it          |
+/// |   the key is not enrolled yet    |                                                                        |
+/// | otherwise                        | the chain's height, which RPC or the node's requests confirm           |
 @NullMarked
 final class TakeOverEnrolment {
     /** The operator has not seen the questions about a halt in advance, so no option answers them. */
@@ -129,10 +129,10 @@ final class TakeOverEnrolment {
                 return Optional.of(change().showing(steps)
                         .offering(read)
                         .run(request(read, without(Statement.OLD_SIGNER_STOPPED))));
-            } catch (FilesDeclined declined) {
+            } catch (FilesDeclined _) {
                 return Optional.empty();
             } catch (CommandException refused) {
-                Failure why = refused.failures().get(0);
+                Failure why = refused.failures().getFirst();
                 if (why.advice().remedies().stream().anyMatch(TakeOverEnrolment::isTakeOverByHeight)) {
                     run.say("note: the key has signed after the state file was read");
                     return Optional.empty();
@@ -178,7 +178,7 @@ final class TakeOverEnrolment {
             }
             return true;
         } catch (CommandException refused) {
-            Failure why = refused.failures().get(0);
+            Failure why = refused.failures().getFirst();
             run.say("The key does not sign at height " + height + " yet: " + why.detail() + ".\n"
                     + why.adviceOrGeneral().at(file()).sentence()
                     + "\nMeanwhile, the takeover waits for new blocks. To be asked again, repeat it.");

@@ -153,7 +153,7 @@ public final class MembershipChange {
                     seen.note(now.members());
                     return now.answering().stream().anyMatch(one -> one.name().equals(added));
                 });
-            } catch (CommandException exited) {
+            } catch (CommandException _) {
                 // The member of this host may be the one that was replaced. The change is made, so this is no failure.
             }
         }
@@ -164,7 +164,7 @@ public final class MembershipChange {
         try {
             return onLeader(goal, AdminRoute.REMOVE_MEMBER, removal);
         } catch (CommandException refused) {
-            CommandException.Failure first = refused.failures().get(0);
+            CommandException.Failure first = refused.failures().getFirst();
             Optional<Remedy> push = pushStep(goal, joiner);
             if (first.code() != MessageCode.SUCCESSOR_LACKS_KEYS || push.isEmpty()) {
                 throw refused;
@@ -215,7 +215,7 @@ public final class MembershipChange {
                                 .anyMatch(file -> !file.isConfigured()));
         String file =
                 own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : own.file().toString();
-        return Optional.of(Remedy.run("chain push").at(file)).filter(any -> needed);
+        return Optional.of(Remedy.run("chain push").at(file)).filter(_ -> needed);
     }
 
     private void sayPushStep(JoinGoal goal, JoiningMember joiner) {

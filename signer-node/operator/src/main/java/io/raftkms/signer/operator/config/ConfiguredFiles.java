@@ -170,14 +170,14 @@ public final class ConfiguredFiles {
     }
 
     private void readConsensusKey(KeySettings settings) {
-        if (settings instanceof ThresholdSettings share) {
-            readShare(share);
-            return;
+        switch (settings) {
+            case SoftsignSettings file -> readWholeKey(file);
+            case ThresholdSettings share -> readShare(share);
+            case KeySettings.DeviceSettings device -> signOnce(device);
         }
-        if (!(settings instanceof SoftsignSettings file)) {
-            signOnce(settings);
-            return;
-        }
+    }
+
+    private void readWholeKey(SoftsignSettings file) {
         try (SecretSeed seed = stores.read(file)) {
             wholeKeys.put(seed.publicKey(), file.name());
             if (seed.publicKey().type() == KeyType.BLS12_381) {
@@ -386,7 +386,7 @@ public final class ConfiguredFiles {
                     .map(MemberSettings.Member::host)
                     .findFirst()
                     .orElseThrow();
-            MemberTls.load(settings, host, clock, (fault, detail) -> {});
+            MemberTls.load(settings, host, clock, (_, _) -> {});
         } catch (KeyFaultException e) {
             faults.add(e.failure());
         } catch (MemberFaultException e) {

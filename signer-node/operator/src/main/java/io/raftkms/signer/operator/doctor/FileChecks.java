@@ -120,7 +120,7 @@ final class FileChecks {
         return switch (failure.code().exitCode()) {
             case KEY, FILE -> KEYS;
             case TLS -> CERTIFICATES;
-            default -> IDENTITY;
+            case OK, UNEXPECTED, USAGE, JVM_OUT_OF_MEMORY, CONFIGURATION, ENVIRONMENT, WRONG_PLACE, STATE, FOREIGN, REFUSED, DISK, UNSAFE, FOUND, DEGRADED, FAIL_STOP, OUT_OF_MEMORY, NO_LEADER, DISK_FULL -> IDENTITY;
         };
     }
 
@@ -143,7 +143,7 @@ final class FileChecks {
     /** Names and key were checked before; here it is about the time that is left. */
     private Finding certificate() throws MemberFaultException {
         CertificateFacts own = CertificateFacts.of(
-                PemFiles.certificates(configuration.tls().certificate()).get(0));
+                PemFiles.certificates(configuration.tls().certificate()).getFirst());
         CertificateFacts authority = PemFiles.certificates(configuration.tls().ca()).stream()
                 .map(CertificateFacts::of)
                 .max(Comparator.comparing(CertificateFacts::until))
@@ -224,7 +224,7 @@ final class FileChecks {
                         foreign = file;
                         return FileVisitResult.TERMINATE;
                     }
-                } catch (IOException gone) {
+                } catch (IOException _) {
                     // A running member replaces its files all the time.
                 }
                 return FileVisitResult.CONTINUE;
@@ -354,7 +354,7 @@ final class FileChecks {
             boolean advisesThisRun = status.assessment().problems().stream()
                     .filter(problem ->
                             problem.cause().equals(cause) && problem.remedies().size() == 1)
-                    .map(problem -> problem.remedies().get(0))
+                    .map(problem -> problem.remedies().getFirst())
                     .anyMatch(step -> step.command().equals(List.of("doctor"))
                             && (step.name() == null || step.name().equals(status.self())));
             return advisesThisRun ? "see the other findings of this run, and read the member's log" : advice;
@@ -416,7 +416,7 @@ final class FileChecks {
         private static Stream<KeyId> keys(KeySettings settings, KeyStores store) {
             try (ConsensusKey key = store.open(settings)) {
                 return settings.chainIds().stream().map(chain -> new KeyId(chain, key.publicKey())).toList().stream();
-            } catch (KeyFaultException unusable) {
+            } catch (KeyFaultException _) {
                 return Stream.empty();
             }
         }

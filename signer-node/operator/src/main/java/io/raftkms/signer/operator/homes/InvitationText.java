@@ -119,7 +119,8 @@ public final class InvitationText {
                 throw damaged(source);
             }
             return invitation;
-        } catch (IllegalArgumentException | IndexOutOfBoundsException mayQuoteTheInput) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+            // The cause is dropped, because it may quote the input, which has a private key.
             throw damaged(source);
         } finally {
             Arrays.fill(all, (byte) 0);
@@ -139,7 +140,7 @@ public final class InvitationText {
         if (blocks.isEmpty()) {
             throw unusable(source + (text.isBlank() ? " is empty" : " contains no invitation"));
         }
-        return blocks.get(0);
+        return blocks.getFirst();
     }
 
     /** UTF-16 does not come from a terminal, and is read to the end of the input. */
@@ -168,7 +169,7 @@ public final class InvitationText {
     private static boolean invitesRelay(ByteArrayOutputStream read) {
         try {
             return RelayInvitation.in(SavedText.text(read.toByteArray())).isPresent();
-        } catch (IllegalArgumentException | NotTextException reportedLater) {
+        } catch (IllegalArgumentException | NotTextException _) {
             return true;
         }
     }

@@ -48,7 +48,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
     public void install(List<X509Certificate> given, Clock clock, Consumer<RelayTls> beforeChange)
             throws MemberFaultException, IOException {
         MemberSettings.Tls files = configuration.tls();
-        X509Certificate next = given.get(0);
+        X509Certificate next = given.getFirst();
         requireSameRelay(next);
         AuthorityFile authorities = new AuthorityFile(files.ca());
         Optional<X509Certificate> issuer = given.stream()
@@ -62,7 +62,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
             new AuthorityFile(staged.ca()).write(trusted);
             Files.deleteIfExists(staged.certificate());
             NewFiles.writeReadable(staged.certificate(), AuthorityFile.pem(List.of(next)));
-            RelayTls candidate = RelayTls.load(staged, clock, (fault, detail) -> {});
+            RelayTls candidate = RelayTls.load(staged, clock, (_, _) -> {});
             if (authorities
                     .issuerOf(List.of(present()))
                     .filter(before -> AuthorityFile.isSignedBy(next, before))
@@ -102,7 +102,7 @@ public record RelayRenewal(RelayConfiguration configuration) {
     }
 
     private X509Certificate present() throws MemberFaultException {
-        return PemFiles.certificates(configuration.tls().certificate()).get(0);
+        return PemFiles.certificates(configuration.tls().certificate()).getFirst();
     }
 
     private RelayIdentity identity(X509Certificate certificate) {

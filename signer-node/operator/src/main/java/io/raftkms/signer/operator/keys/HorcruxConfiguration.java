@@ -95,7 +95,7 @@ public final class HorcruxConfiguration {
     public static Optional<Integer> thresholdBeside(Path shard) {
         try {
             return new HorcruxConfiguration(shard.toAbsolutePath().getParent()).threshold();
-        } catch (CommandException unusable) {
+        } catch (CommandException _) {
             return Optional.empty();
         }
     }
@@ -113,11 +113,11 @@ public final class HorcruxConfiguration {
         if (isVersion2() ? values.isEmpty() : values("signMode").contains("single")) {
             return Optional.empty();
         }
-        if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
+        if (values.size() != 1 || !values.getFirst().matches("[2-9]|[1-9][0-9]")) {
             throw bad("it must contain exactly one line \"threshold: T\" under "
                     + (isVersion2() ? "cosigner" : "thresholdMode") + ", where T is at least 2");
         }
-        return Optional.of(Integer.valueOf(values.get(0)));
+        return Optional.of(Integer.valueOf(values.getFirst()));
     }
 
     /** The number of all cosigners, including this one. Fails in single-signer mode. */
@@ -187,7 +187,7 @@ public final class HorcruxConfiguration {
                     + e.getProblemMark()
                             .map(at -> " at line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1))
                             .orElse(""));
-        } catch (YamlEngineException | IllegalArgumentException e) {
+        } catch (YamlEngineException | IllegalArgumentException _) {
             throw bad("it is not valid YAML");
         }
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.keys;
 
+import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -30,7 +31,7 @@ public final class ShareCombination {
     /** A file, and its shares: one, or several generations if a refresh was not finished. */
     private record Given(Path file, List<KeyShare> shares) {
         KeyShare newest() {
-            return shares.get(0);
+            return shares.getFirst();
         }
     }
 
@@ -57,7 +58,7 @@ public final class ShareCombination {
             Arrays.fill(key.scalar(), (byte) 0);
             key.seed().ifPresent(seed -> Arrays.fill(seed, (byte) 0));
         }
-        return KeyFacts.of(given.get(0).newest().publicKey());
+        return KeyFacts.of(given.getFirst().newest().publicKey());
     }
 
     private static Given read(Path file, Optional<Path> passphraseFile, List<Given> before) throws KeyFaultException {
@@ -67,14 +68,14 @@ public final class ShareCombination {
         if (shares.isEmpty()) {
             throw refusal(file + " contains no share; the file comes from a member that was waiting for a repair");
         }
-        ConsensusPublicKey key = shares.get(0).publicKey();
+        ConsensusPublicKey key = shares.getFirst().publicKey();
         for (Given other : before) {
             if (!other.newest().publicKey().equals(key)) {
                 throw refusal(file + " is a share of key " + ConsensusAddress.of(key) + ", but " + other.file()
                         + " is a share of key "
                         + ConsensusAddress.of(other.newest().publicKey()));
             }
-            if (other.newest().index() == shares.get(0).index()) {
+            if (other.newest().index() == shares.getFirst().index()) {
                 throw refusal(other.file() + " and " + file + " are both share "
                         + other.newest().index());
             }
@@ -88,7 +89,7 @@ public final class ShareCombination {
         given.stream()
                 .flatMap(one -> one.shares().stream())
                 .forEach(share -> generations
-                        .computeIfAbsent(share.generation(), any -> new TreeMap<>())
+                        .computeIfAbsent(share.generation(), _ -> new TreeMap<>())
                         .put(share.index(), share));
         int threshold = KeyShare.HIGHEST_INDEX;
         for (Map<Integer, KeyShare> same : generations.values()) {
@@ -111,7 +112,7 @@ public final class ShareCombination {
         }
         boolean oneGeneration = given.stream()
                 .allMatch(one ->
-                        one.newest().generation() == given.get(0).newest().generation());
+                        one.newest().generation() == given.getFirst().newest().generation());
         throw refusal(
                 oneGeneration
                         ? "these shares cannot be combined: they come from different splits, or there"
@@ -124,11 +125,15 @@ public final class ShareCombination {
     }
 
     private static byte[] encode(Combined key, KeyForm format) {
-        if (format == KeyForm.EXPANDED) {
-            return ExpandedKey.encode(key.scalar())
-                    .orElseThrow(() -> refusal(
-                            "this key was not generated from a seed, so tmkms would read it as a different key"));
-        }
+        return switch (format) {
+            case EXPANDED -> ExpandedKey.encode(key.scalar())
+                    .orElseThrow(() -> refusal("this key was not generated from a seed, so tmkms would read it as a different key"));
+            case JSON -> encodeSeed(key, seed -> new PrivValidatorKeyFile(seed).encode());
+            case BASE64 -> encodeSeed(key, SoftsignKey::encode);
+        };
+    }
+
+    private static byte[] encodeSeed(Combined key, Function<SecretSeed, byte[]> encoding) {
         byte[] bytes = key.seed()
                 .orElseThrow(() -> new CommandException(
                         MessageCode.SHARES_NOT_COMBINED,
@@ -137,7 +142,7 @@ public final class ShareCombination {
                         "Use your backup of priv_validator_key.json. If you have no backup, use -f"
                                 + " expanded to write a key that tmkms can read, and that raftkms can split again."));
         try (SecretSeed seed = SecretSeed.copyOf(bytes)) {
-            return format == KeyForm.JSON ? new PrivValidatorKeyFile(seed).encode() : SoftsignKey.encode(seed);
+            return encoding.apply(seed);
         }
     }
 

@@ -57,7 +57,7 @@ public final class ShareFiles {
                                 bytes -> ShareFile.isShareFile(bytes)
                                         ? SHARE
                                         : HorcruxShardFile.isShard(bytes) ? SHARD : OTHER);
-            } catch (KeyFaultException reportedByTheReader) {
+            } catch (KeyFaultException _) {
                 return OTHER;
             }
         }
@@ -73,13 +73,13 @@ public final class ShareFiles {
         List<ShareFile> files = split(in, threshold, count, maker);
         try {
             NewFiles.writeShares(directory, files, maker.random());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw new KeyFaultException(MessageCode.FILE_EXISTS, directory + " exists and is not an empty directory");
         } catch (IOException e) {
             throw new KeyFaultException(
                     MessageCode.FILE_NOT_WRITTEN, directory + " cannot be written: " + e.getMessage());
         }
-        return KeyFacts.of(files.get(0).publicKey());
+        return KeyFacts.of(files.getFirst().publicKey());
     }
 
     private static List<ShareFile> split(Path in, int threshold, int count, ShareMaker maker) throws KeyFaultException {
@@ -231,7 +231,7 @@ public final class ShareFiles {
                 throw usage.apply(path + " contains no share");
             }
             ShareFile after = ShareFile.of(
-                    before.publicKey(), threshold, List.of(corrected(path, shares.get(0), threshold)), lock, random);
+                    before.publicKey(), threshold, List.of(corrected(path, shares.getFirst(), threshold)), lock, random);
             ShareKeyFile.replace(path, after);
             return KeyFacts.of(after);
         } catch (FileFormatException e) {

@@ -186,7 +186,7 @@ public record YubiHsmKeys(
                     "the configuration has several devices: " + devices,
                     "Use -c to pass a configuration with exactly one device.");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Does the work in a session, and ends that. */
@@ -229,7 +229,7 @@ public record YubiHsmKeys(
             if (backup.length >= SHORTEST_BACKUP && backup.length <= LONGEST_BACKUP) {
                 return backup;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Said below.
         }
         throw new KeyFaultException(

@@ -36,19 +36,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/**
- * Finds the key files of the new members in the survivors' inventories and among the backups. Closing wipes them.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><th>key<th>each new member with keys gets
- * <tr><td>in a device, or in a file outside the home<td>only its settings
- * <tr><td>whole, and a survivor has it<td>a copy of that file, encrypted or not
- * <tr><td>in the backups<td>the key, or a share of a new split
- * <tr><td>the survivors have enough shares to sign<td>one of those shares, or an empty file for a repair
- * <tr><td>any other<td>nothing; a single share would only be in the way of a later split
- * </table>
- */
+/// Finds the key files of the new members in the survivors' inventories and among the backups. Closing wipes them.
+///
+/// The first row that applies:
+///
+/// | key                                        | each new member with keys gets                                    |
+/// |--------------------------------------------|-------------------------------------------------------------------|
+/// | in a device, or in a file outside the home | only its settings                                                 |
+/// | whole, and a survivor has it               | a copy of that file, encrypted or not                             |
+/// | in the backups                             | the key, or a share of a new split                                |
+/// | the survivors have enough shares to sign   | one of those shares, or an empty file for a repair                |
+/// | any other                                  | nothing; a single share would only be in the way of a later split |
 final class CarriedKeys implements AutoCloseable {
     /** A survivor's file. An encrypted key may not show its public key. */
     private record OldFile(
@@ -88,7 +86,7 @@ final class CarriedKeys implements AutoCloseable {
                     .map(KeyId::publicKey)
                     .distinct()
                     .toList();
-            if (!carry(provider, candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty())) {
+            if (!carry(provider, candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty())) {
                 unusable.add(provider);
             }
         }
@@ -127,17 +125,24 @@ final class CarriedKeys implements AutoCloseable {
     }
 
     private List<KeySettings> providers() {
-        return survivors.isEmpty() ? List.of() : survivors.get(0).keys();
+        return survivors.isEmpty() ? List.of() : survivors.getFirst().keys();
     }
 
     /** @param enrolled the key of the provider's chains, if they have only one */
     private boolean carry(KeySettings provider, Optional<ConsensusPublicKey> enrolled) throws KeyFaultException {
-        if (provider instanceof DeviceSettings device) {
-            device.use().publicKey().or(() -> enrolled).ifPresent(provided::add);
-            return true;
-        }
-        Path file = provider instanceof SoftsignSettings whole ? whole.path() : ((ThresholdSettings) provider).path();
-        Path home = survivors.get(0).home();
+        return switch (provider) {
+            case SoftsignSettings whole -> carryFile(whole.path(), whole.format(), /* isWhole= */ true, enrolled);
+            case ThresholdSettings share -> carryFile(share.path(), SoftsignFormat.BASE64, /* isWhole= */ false, enrolled);
+            case DeviceSettings device -> {
+                device.use().publicKey().or(() -> enrolled).ifPresent(provided::add);
+                yield true;
+            }
+        };
+    }
+
+    private boolean carryFile(Path file, SoftsignFormat format, boolean isWhole, Optional<ConsensusPublicKey> enrolled)
+            throws KeyFaultException {
+        Path home = survivors.getFirst().home();
         if (!file.startsWith(home)) {
             say.accept(
                     "warning: " + file + " is outside the survivor's home, so it is not copied. Each new member needs"
@@ -146,14 +151,13 @@ final class CarriedKeys implements AutoCloseable {
             return true;
         }
         Path place = home.relativize(file);
-        SoftsignFormat format = provider instanceof SoftsignSettings whole ? whole.format() : SoftsignFormat.BASE64;
         List<OldFile> old = oldFiles(place, format);
         Optional<ConsensusPublicKey> key =
                 old.stream().flatMap(found -> found.key().stream()).findFirst().or(() -> enrolled);
-        boolean carried = provider instanceof SoftsignSettings
+        boolean carried = isWhole
                 ? whole(place, old, key, format)
                 : key.isPresent() && shared(place, old, key.get(), Optional.empty());
-        key.filter(known -> carried).ifPresent(provided::add);
+        key.filter(_ -> carried).ifPresent(provided::add);
         return carried;
     }
 
@@ -187,7 +191,7 @@ final class CarriedKeys implements AutoCloseable {
                     say.accept("warning: not copied: " + file.path() + ", which no chain uses, has a passphrase of"
                             + " its own. If you need the key, keep that file and its passphrase.");
                 } else if (!file.isConfigured() && file.publicKey().isPresent()) {
-                    byKey.computeIfAbsent(file.publicKey().get(), any -> new ArrayList<>())
+                    byKey.computeIfAbsent(file.publicKey().get(), _ -> new ArrayList<>())
                             .add(file);
                 } else if (!file.isConfigured()) {
                     file.fault().ifPresent(fault -> say.accept("warning: not copied: " + fault.detail()));
@@ -221,8 +225,10 @@ final class CarriedKeys implements AutoCloseable {
         Path place = PushedKeys.fileIn(Path.of(""), key, split);
         List<OldFile> old = new ArrayList<>();
         for (StoredKey file : stored) {
-            SoftsignFormat format =
-                    file.settings() instanceof SoftsignSettings whole ? whole.format() : SoftsignFormat.BASE64;
+            SoftsignFormat format = switch (file.settings()) {
+                case SoftsignSettings whole -> whole.format();
+                case ThresholdSettings _, DeviceSettings _ -> SoftsignFormat.BASE64;
+            };
             Optional<OldFile> found = oldFile(file.path(), format);
             if (found.isPresent()) {
                 old.add(file.isShare() || file.encrypted() ? found.get() : asPushed(found.get(), format, file.path()));
@@ -235,7 +241,7 @@ final class CarriedKeys implements AutoCloseable {
             say.accept(
                     "warning: key " + ConsensusAddress.of(key) + ", which no chain uses, is not carried over, because"
                             + " the survivors have too few shares. If you need the key, keep "
-                            + stored.get(0).path() + " or add its backup to --keys.");
+                            + stored.getFirst().path() + " or add its backup to --keys.");
         }
     }
 

@@ -74,7 +74,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             for (SeenKey seen : source.keys()) {
                 SeenKey key = source.withoutOutdatedStop(sources, seen);
                 highest.merge(
-                        key.key(), new Highest(key, source.path()), (before, added) -> before.and(key, source.path()));
+                        key.key(), new Highest(key, source.path()), (before, _) -> before.and(key, source.path()));
             }
         }
         List<RecoverySource.UnnamedMark> unnamed = addWatermarks(sources, highest);
@@ -185,7 +185,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
     }
 
     private static void requireOneCluster(List<RecoverySource> sources) {
-        RecoverySource first = sources.get(0);
+        RecoverySource first = sources.getFirst();
         for (RecoverySource source : sources) {
             if (!source.clusterId().equals(first.clusterId())) {
                 throw new CommandException(

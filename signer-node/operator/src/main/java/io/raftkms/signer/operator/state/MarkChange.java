@@ -137,7 +137,7 @@ public final class MarkChange {
     private PlanReport planOfMember(PlanRequest request) {
         // StateImport has compared its files with those of tmkms, which may still be writing.
         Optional<ShownPosition> found =
-                left.filter(any -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
+                left.filter(_ -> files.isEmpty()).flatMap(tmkms -> tmkms.highest(request.chainId()));
         return connection.call(AdminRoute.PLAN, request.finding(found), PLAN);
     }
 
@@ -149,7 +149,7 @@ public final class MarkChange {
         try {
             return run(request);
         } catch (CommandException failed) {
-            if (!CANNOT_PLAN.contains(failed.failures().get(0).code())) {
+            if (!CANNOT_PLAN.contains(failed.failures().getFirst().code())) {
                 throw failed;
             }
             return send(new SubmitRequest(request, null));
@@ -204,7 +204,7 @@ public final class MarkChange {
                             : "The leader is waiting to confirm the mark: " + answer.waiting());
         } catch (CommandException refused) {
             say.accept("note: the mark cannot be confirmed through --rpc: "
-                    + refused.failures().get(0).detail());
+                    + refused.failures().getFirst().detail());
         }
     }
 
@@ -350,7 +350,7 @@ public final class MarkChange {
                     files.orElseThrow().watch(plan.result());
                     yield "";
                 }
-                default -> throw new IllegalStateException("unexpected question " + plan.question());
+                case WATCH_FIRST, CHAIN_WAITS, NEW_CHAIN, IGNORE_HORCRUX, IGNORE_RPC, IGNORE_HIGHER_STATE, NEVER_USED_ELSEWHERE, NO_TERMINAL -> throw new IllegalStateException("unexpected question " + plan.question());
             };
         }
 

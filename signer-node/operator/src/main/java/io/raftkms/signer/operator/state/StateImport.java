@@ -180,7 +180,7 @@ public final class StateImport {
             return "last changed "
                     + DurationText.of(
                             Duration.between(changed, environment.clock().instant())) + " ago" + without;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "last changed at an unknown time" + without;
         }
     }
@@ -193,15 +193,16 @@ public final class StateImport {
                     .flatMap(signed -> CanonicalMessage.parse(signed.signBytes()))
                     .flatMap(StateImport::time)
                     .map(at -> Duration.between(at, environment.clock().instant()));
-        } catch (FileFormatException e) {
+        } catch (FileFormatException _) {
             return Optional.empty(); // refused by the member, with the reason
         }
     }
 
     private static Optional<Instant> time(CanonicalMessage message) {
-        if (message instanceof CanonicalVote vote) {
-            return Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
-        }
-        return message instanceof CanonicalProposal proposal ? Optional.of(proposal.timestamp()) : Optional.empty();
+        return switch (message) {
+            case CanonicalVote vote -> Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
+            case CanonicalProposal proposal -> Optional.of(proposal.timestamp());
+            case CanonicalMessage.CanonicalExtension _ -> Optional.empty();
+        };
     }
 }
