@@ -111,8 +111,28 @@ final class InProcessSubmission {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
                     "the command needs log version " + command.firstVersion(), Optional.empty(), true));
         }
-        boolean forSignature = command instanceof Command.Reserve || command instanceof Command.Guess;
+        boolean forSignature = isForSignature(command);
         return submit(CommandCodec.encode(new Entry(now, command)), forSignature);
+    }
+
+    private static boolean isForSignature(Command command) {
+        return switch (command) {
+            case Command.Reserve _, Command.Guess _ -> true;
+            case Command.Noop _,
+                    Command.Return _,
+                    Command.Enrol _,
+                    Command.Raise _,
+                    Command.Lower _,
+                    Command.Confirm _,
+                    Command.Distrust _,
+                    Command.Define _,
+                    Command.Rotate _,
+                    Command.Seal _,
+                    Command.Unseal _,
+                    Command.Pause _,
+                    Command.Resume _,
+                    Command.FinalizeUpgrade _ -> false;
+        };
     }
 
     CompletableFuture<Submission> submit(byte[] entry, boolean onApplyingThread) {

@@ -16,9 +16,7 @@ import java.util.Objects;
  */
 public sealed interface Command {
     /** The first version of entries that can hold this command. */
-    default int firstVersion() {
-        return 1;
-    }
+    int firstVersion();
 
     /** A command that neither takes a mark from outside nor lets a key sign. All others need a check first. */
     sealed interface Ungated extends Command {}
@@ -26,21 +24,11 @@ public sealed interface Command {
     /** A command on one key. */
     sealed interface OnKey extends Command {
         KeyId key();
-
-        @Override
-        default int firstVersion() {
-            return versionFor(key(), false);
-        }
     }
 
     /** A command on selected keys. */
     sealed interface OnKeys extends Command {
         KeySelection keys();
-
-        @Override
-        default int firstVersion() {
-            return keys() instanceof KeySelection.One one ? versionFor(one.key(), false) : 1;
-        }
     }
 
     /** The first version that supports the key's type and, if {@code doubt} is set, unconfirmed marks. */
@@ -49,12 +37,24 @@ public sealed interface Command {
         return doubt ? Math.max(ofKey, KnownVersions.firstWithUnconfirmedMarks()) : ofKey;
     }
 
+    private static int versionFor(KeySelection keys) {
+        return switch (keys) {
+            case KeySelection.One(KeyId key) -> versionFor(key, false);
+            case KeySelection.Chain _, KeySelection.Every _ -> 1;
+        };
+    }
+
     private static boolean isBare(Enrolment enrolment) {
         return enrolment instanceof Enrolment.Floor floor && floor.signBytes().isEmpty();
     }
 
     /** Changes nothing. Used to prove that a majority accepts writes. */
-    record Noop() implements Command {}
+    record Noop() implements Command {
+        @Override
+        public int firstVersion() {
+            return 1;
+        }
+    }
 
     /**
      * Asks for the right to sign.
@@ -211,6 +211,11 @@ public sealed interface Command {
             Objects.requireNonNull(to, "to");
             Lowering.requireReason(reason);
         }
+
+        @Override
+        public int firstVersion() {
+            return versionFor(key, false);
+        }
     }
 
     /**
@@ -302,6 +307,11 @@ public sealed interface Command {
         public Seal {
             Objects.requireNonNull(key, "key");
         }
+
+        @Override
+        public int firstVersion() {
+            return versionFor(key, false);
+        }
     }
 
     /**
@@ -349,7 +359,7 @@ public sealed interface Command {
 
         @Override
         public int firstVersion() {
-            int ofKeys = OnKeys.super.firstVersion();
+            int ofKeys = versionFor(keys);
             return pause.copiedKey() ? Math.max(ofKeys, KnownVersions.firstWithUnconfirmedMarks()) : ofKeys;
         }
     }
@@ -358,6 +368,11 @@ public sealed interface Command {
     record Resume(KeySelection keys) implements OnKeys {
         public Resume {
             Objects.requireNonNull(keys, "keys");
+        }
+
+        @Override
+        public int firstVersion() {
+            return versionFor(keys);
         }
     }
 
@@ -369,6 +384,11 @@ public sealed interface Command {
     record FinalizeUpgrade(int version) implements Ungated {
         public FinalizeUpgrade {
             Entry.requireKnown(version);
+        }
+
+        @Override
+        public int firstVersion() {
+            return 1;
         }
     }
 }

@@ -19,88 +19,79 @@ import io.raftkms.consensus.ledger.wire.RotateRecord;
 import io.raftkms.consensus.ledger.wire.SealRecord;
 import io.raftkms.consensus.ledger.wire.SelectionRecord;
 import io.raftkms.consensus.ledger.wire.UnsealRecord;
+import io.raftkms.consensus.rule.KeyId;
 
 /** Converts commands to protobuf records and back; throws the same exceptions as {@link WireValues}. */
 final class CommandRecords {
     private CommandRecords() {}
 
     static void put(Command command, EntryRecord.Builder wire) {
-        if (command instanceof Command.Reserve reserve) {
-            wire.setReserve(ReserveRecord.newBuilder()
-                    .setKey(WireValues.toRecord(reserve.key()))
-                    .setReservation(WireValues.toRecord(reserve.reservation()))
-                    .setConnection(reserve.connection()));
-        } else if (command instanceof Command.Guess guess) {
-            wire.setGuess(MakeGuessRecord.newBuilder()
-                    .setKey(WireValues.toRecord(guess.key()))
-                    .setGuess(WireValues.toRecord(guess.guess()))
-                    .setSignBytes(guess.signBytes()));
-        } else if (command instanceof Command.Return ended) {
-            wire.setReturn(ReturnGuessRecord.newBuilder()
-                    .setKey(WireValues.toRecord(ended.key()))
-                    .setGuess(WireValues.toRecord(ended.guess())));
-        } else if (command instanceof Command.Enrol enrol) {
-            wire.setEnrol(EnrolRecord.newBuilder()
-                    .setKey(WireValues.toRecord(enrol.key()))
-                    .setEnrolment(WireValues.toRecord(enrol.enrolment()))
-                    .setPaused(enrol.paused())
-                    .setWithoutFile(enrol.withoutFile()));
-        } else if (command instanceof Command.Pause pause) {
-            wire.setPause(PauseKeysRecord.newBuilder()
-                    .setKeys(toRecord(pause.keys()))
-                    .setPause(WireValues.toRecord(pause.pause())));
-        } else if (command instanceof Command.Resume resume) {
-            wire.setResume(ResumeKeysRecord.newBuilder().setKeys(toRecord(resume.keys())));
-        } else if (command instanceof Command.FinalizeUpgrade upgrade) {
-            wire.setFinalizeUpgrade(FinalizeUpgradeRecord.newBuilder().setVersion(upgrade.version()));
-        } else if (command instanceof Command.Define define) {
-            wire.setDefine(DefineRecord.newBuilder()
-                    .setName(define.name())
-                    .setReplaces(define.replaces())
-                    .setSigned(define.signed()));
-        } else if (command instanceof Command.Rotate rotate) {
-            wire.setRotate(RotateRecord.newBuilder()
-                    .setKey(WireValues.toRecord(rotate.key()))
-                    .setSuccessor(WireValues.toRecord(rotate.successorId()))
-                    .setUsedElsewhere(rotate.usedElsewhere()));
-        } else if (command instanceof Command.Noop) {
-            wire.setNoop(NoopRecord.getDefaultInstance());
-        } else {
-            putOfMark(command, wire);
-        }
-    }
-
-    /** Writes the commands that change the mark of an enrolled key. */
-    private static void putOfMark(Command command, EntryRecord.Builder wire) {
-        if (command instanceof Command.Raise raise) {
-            wire.setRaise(RaiseRecord.newBuilder()
-                    .setKey(WireValues.toRecord(raise.key()))
-                    .setFloor(WireValues.toRecord(raise.floor()))
-                    .setChainWaits(raise.chainWaits())
-                    .setLateFile(raise.lateFile()));
-        } else if (command instanceof Command.Lower lower) {
-            wire.setLower(LowerRecord.newBuilder()
-                    .setKey(WireValues.toRecord(lower.key()))
-                    .setTo(WireValues.toRecord(lower.to()))
-                    .setForgetRecent(lower.forgetRecent())
-                    .setReason(lower.reason()));
-        } else if (command instanceof Command.Seal seal) {
-            wire.setSeal(SealRecord.newBuilder().setKey(WireValues.toRecord(seal.key())));
-        } else if (command instanceof Command.Unseal unseal) {
-            wire.setUnseal(UnsealRecord.newBuilder()
-                    .setKey(WireValues.toRecord(unseal.key()))
-                    .setFloor(WireValues.toRecord(unseal.floor()))
-                    .setNeverUsedElsewhere(unseal.neverUsedElsewhere())
-                    .setWithoutFile(unseal.withoutFile()));
-        } else if (command instanceof Command.Confirm confirm) {
-            wire.setConfirm(ConfirmRecord.newBuilder()
-                    .setKey(WireValues.toRecord(confirm.key()))
-                    .setSince(confirm.since())
-                    .setHeight(confirm.height()));
-        } else if (command instanceof Command.Distrust distrust) {
-            wire.setDistrust(DistrustRecord.newBuilder().setKey(WireValues.toRecord(distrust.key())));
-        } else {
-            throw new IllegalStateException("cannot encode command " + command.getClass());
+        switch (command) {
+            case Command.Reserve reserve ->
+                wire.setReserve(ReserveRecord.newBuilder()
+                        .setKey(WireValues.toRecord(reserve.key()))
+                        .setReservation(WireValues.toRecord(reserve.reservation()))
+                        .setConnection(reserve.connection()));
+            case Command.Guess guess ->
+                wire.setGuess(MakeGuessRecord.newBuilder()
+                        .setKey(WireValues.toRecord(guess.key()))
+                        .setGuess(WireValues.toRecord(guess.guess()))
+                        .setSignBytes(guess.signBytes()));
+            case Command.Return ended ->
+                wire.setReturn(ReturnGuessRecord.newBuilder()
+                        .setKey(WireValues.toRecord(ended.key()))
+                        .setGuess(WireValues.toRecord(ended.guess())));
+            case Command.Enrol enrol ->
+                wire.setEnrol(EnrolRecord.newBuilder()
+                        .setKey(WireValues.toRecord(enrol.key()))
+                        .setEnrolment(WireValues.toRecord(enrol.enrolment()))
+                        .setPaused(enrol.paused())
+                        .setWithoutFile(enrol.withoutFile()));
+            case Command.Pause pause ->
+                wire.setPause(PauseKeysRecord.newBuilder()
+                        .setKeys(toRecord(pause.keys()))
+                        .setPause(WireValues.toRecord(pause.pause())));
+            case Command.Resume resume ->
+                wire.setResume(ResumeKeysRecord.newBuilder().setKeys(toRecord(resume.keys())));
+            case Command.FinalizeUpgrade upgrade ->
+                wire.setFinalizeUpgrade(FinalizeUpgradeRecord.newBuilder().setVersion(upgrade.version()));
+            case Command.Define define ->
+                wire.setDefine(DefineRecord.newBuilder()
+                        .setName(define.name())
+                        .setReplaces(define.replaces())
+                        .setSigned(define.signed()));
+            case Command.Rotate rotate ->
+                wire.setRotate(RotateRecord.newBuilder()
+                        .setKey(WireValues.toRecord(rotate.key()))
+                        .setSuccessor(WireValues.toRecord(rotate.successorId()))
+                        .setUsedElsewhere(rotate.usedElsewhere()));
+            case Command.Noop _ -> wire.setNoop(NoopRecord.getDefaultInstance());
+            case Command.Raise raise ->
+                wire.setRaise(RaiseRecord.newBuilder()
+                        .setKey(WireValues.toRecord(raise.key()))
+                        .setFloor(WireValues.toRecord(raise.floor()))
+                        .setChainWaits(raise.chainWaits())
+                        .setLateFile(raise.lateFile()));
+            case Command.Lower lower ->
+                wire.setLower(LowerRecord.newBuilder()
+                        .setKey(WireValues.toRecord(lower.key()))
+                        .setTo(WireValues.toRecord(lower.to()))
+                        .setForgetRecent(lower.forgetRecent())
+                        .setReason(lower.reason()));
+            case Command.Seal seal -> wire.setSeal(SealRecord.newBuilder().setKey(WireValues.toRecord(seal.key())));
+            case Command.Unseal unseal ->
+                wire.setUnseal(UnsealRecord.newBuilder()
+                        .setKey(WireValues.toRecord(unseal.key()))
+                        .setFloor(WireValues.toRecord(unseal.floor()))
+                        .setNeverUsedElsewhere(unseal.neverUsedElsewhere())
+                        .setWithoutFile(unseal.withoutFile()));
+            case Command.Confirm confirm ->
+                wire.setConfirm(ConfirmRecord.newBuilder()
+                        .setKey(WireValues.toRecord(confirm.key()))
+                        .setSince(confirm.since())
+                        .setHeight(confirm.height()));
+            case Command.Distrust distrust ->
+                wire.setDistrust(DistrustRecord.newBuilder().setKey(WireValues.toRecord(distrust.key())));
         }
     }
 
@@ -183,12 +174,10 @@ final class CommandRecords {
 
     private static SelectionRecord toRecord(KeySelection keys) {
         SelectionRecord.Builder wire = SelectionRecord.newBuilder();
-        if (keys instanceof KeySelection.One one) {
-            wire.setKey(WireValues.toRecord(one.key()));
-        } else if (keys instanceof KeySelection.Chain chain) {
-            wire.setChainId(chain.chainId());
-        } else {
-            wire.setEvery(EveryKeyRecord.getDefaultInstance());
+        switch (keys) {
+            case KeySelection.One(KeyId key) -> wire.setKey(WireValues.toRecord(key));
+            case KeySelection.Chain(String chainId) -> wire.setChainId(chainId);
+            case KeySelection.Every _ -> wire.setEvery(EveryKeyRecord.getDefaultInstance());
         }
         return wire.build();
     }

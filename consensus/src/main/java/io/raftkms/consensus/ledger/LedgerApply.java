@@ -67,52 +67,29 @@ final class LedgerApply {
     private LedgerApply() {}
 
     static Transition apply(LedgerState state, Entry entry, long index) {
-        Command command = entry.command();
-        if (command instanceof Command.Reserve reserve) {
-            return reserve(state, entry.version(), reserve, index);
-        }
-        if (command instanceof Command.Guess guess) {
-            Optional<KeyState> taken = state.key(guess.key())
-                    .filter(key -> DoubleSignRule.allowsGuess(entry.version(), key, guess.reservation()))
-                    .map(key -> key.guessed(guess.guess(), guess.reservation()));
-            return noMove(taken.map(state::with).orElse(state), new Answer.Guessed(taken.isPresent()));
-        }
-        if (command instanceof Command.Return ended) {
-            Optional<KeyState> open =
-                    state.key(ended.key()).filter(key -> key.guesses().contains(ended.guess()));
-            LedgerState next =
-                    open.map(key -> state.with(key.returned(ended.guess()))).orElse(state);
-            return noMove(next, new Answer.Returned(open.isPresent()));
-        }
-        if (command instanceof Command.Enrol enrol) {
-            return TwinKeys.guard(
-                    state, enrol.key(), enrol(state, entry.version(), enrol, index), Answer.EnrolmentRefused::new);
-        }
-        if (command instanceof Command.Pause pause) {
-            return change(
-                    state,
-                    pause.keys(),
-                    key -> key.with(Optional.of(key.pause()
-                            .map(earlier -> earlier.and(pause.pause()))
-                            .orElse(pause.pause()))));
-        }
-        if (command instanceof Command.Resume resume) {
-            return change(state, resume.keys(), key -> resumed(key, state.since(index)));
-        }
-        if (command instanceof Command.FinalizeUpgrade upgrade) {
-            return upgrade(state, upgrade.version(), index);
-        }
-        if (command instanceof Command.Define define) {
-            return define(state, define, index);
-        }
-        if (command instanceof Command.Rotate rotate) {
-            return TwinKeys.guard(
-                    state, rotate.successorId(), Rotation.apply(state, rotate, index), Answer.Refused::new);
-        }
-        if (command instanceof Command.Noop) {
-            return noMove(state, new Answer.Done());
-        }
-        return MarkCommands.apply(state, entry, index);
+        int version = entry.version();
+        return switch (entry.command()) {
+            case Command.Noop _ -> noMove(state, new Answer.Done());
+            case Command.Reserve reserve -> reserve(state, version, reserve, index);
+            case Command.Guess guess -> guess(state, version, guess);
+            case Command.Return ended -> returnGuess(state, ended);
+            case Command.Enrol enrol ->
+                TwinKeys.guard(state, enrol.key(), enrol(state, version, enrol, index), Answer.EnrolmentRefused::new);
+            case Command.Raise raise -> MarkCommands.raise(state, version, raise, index);
+            case Command.Lower lower -> MarkCommands.lower(state, version, lower, index);
+            case Command.Seal(KeyId key) -> MarkCommands.seal(state, key);
+            case Command.Unseal unseal ->
+                TwinKeys.guard(
+                        state, unseal.key(), MarkCommands.unseal(state, version, unseal, index), Answer.Refused::new);
+            case Command.Confirm confirm -> MarkCommands.confirm(state, confirm);
+            case Command.Distrust(KeyId key) -> MarkCommands.distrust(state, version, key, index);
+            case Command.Rotate rotate ->
+                TwinKeys.guard(state, rotate.successorId(), Rotation.apply(state, rotate, index), Answer.Refused::new);
+            case Command.Pause(KeySelection keys, Pause pause) -> change(state, keys, key -> paused(key, pause));
+            case Command.Resume(KeySelection keys) -> change(state, keys, key -> resumed(key, state.since(index)));
+            case Command.Define define -> define(state, define, index);
+            case Command.FinalizeUpgrade(int next) -> upgrade(state, next, index);
+        };
     }
 
     private static Transition reserve(LedgerState state, int version, Command.Reserve command, long index) {
@@ -121,35 +98,67 @@ final class LedgerApply {
         Optional<KeyState> before = state.key(key).map(known -> known.heard(request, command.connection()));
         Decision decision = DoubleSignRule.decide(version, before, request);
         Answer answer = new Answer.Decided(decision);
-        boolean reserved = decision instanceof Decision.Reserve;
-        boolean unconfirmed = isRefused(decision, RefusalReason.UNCONFIRMED);
-        if (isRefused(decision, RefusalReason.BEYOND_JUMP_LIMIT) && state.hasConfirmations()) {
-            return noMove(
-                    state.with(state.key(key).orElseThrow().jumped(request, command.connection(), index)), answer);
-        }
-        if (isRefused(decision, RefusalReason.HEIGHT_REGRESSION)
-                && Math.min(version, state.version()) >= KnownVersions.firstWithLaggingNodes()) {
-            KeyState known = state.key(key).orElseThrow();
-            KeyState next = known.askedForOldHeight();
-            return noMove(next.equals(known) ? state : state.with(next), answer);
-        }
-        if (before.isEmpty() || !(reserved || unconfirmed)) {
+        if (before.isEmpty()) {
             return noMove(state, answer);
         }
-        // If the position has an open guess, the granted bytes are the guessed bytes, not the requested bytes.
-        Reservation granted = decision instanceof Decision.Reserve reserve ? reserve.reservation() : request;
-        KeyState next = before.get().doubt().isPresent()
-                ? before.get().asked(granted, reserved, command.connection())
-                : before.get().reserved(granted);
-        if (unconfirmed) {
-            return noMove(next.equals(before.get()) ? state : state.with(next), answer);
-        }
-        MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMoveKind.RESERVE);
-        return new Transition(state.with(next), answer, Optional.of(move));
+        return switch (decision) {
+            case Decision.Reserve(Reservation granted) -> {
+                // If the position has an open guess, the granted bytes are the guessed bytes, not the requested bytes.
+                KeyState next = asked(before.get(), granted, true, command.connection());
+                MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMoveKind.RESERVE);
+                yield new Transition(state.with(next), answer, Optional.of(move));
+            }
+            case Decision.Reuse _ -> noMove(state, answer);
+            case Decision.Refuse(RefusalReason reason, _) ->
+                noMove(afterRefusal(state, version, command, before.get(), reason, index), answer);
+        };
     }
 
-    private static boolean isRefused(Decision decision, RefusalReason reason) {
-        return decision instanceof Decision.Refuse refuse && refuse.reason() == reason;
+    /**
+     * Records what a refused request shows about the chain.
+     *
+     * @param heard the state of the key on which the rule has decided
+     */
+    private static LedgerState afterRefusal(
+            LedgerState state, int version, Command.Reserve command, KeyState heard, RefusalReason reason, long index) {
+        KeyState known = state.key(command.key()).orElseThrow();
+        return switch (reason) {
+            case BEYOND_JUMP_LIMIT ->
+                state.hasConfirmations()
+                        ? state.with(known.jumped(command.reservation(), command.connection(), index))
+                        : state;
+            case HEIGHT_REGRESSION -> {
+                if (Math.min(version, state.version()) < KnownVersions.firstWithLaggingNodes()) {
+                    yield state;
+                }
+                KeyState next = known.askedForOldHeight();
+                yield next.equals(known) ? state : state.with(next);
+            }
+            case UNCONFIRMED -> {
+                KeyState next = asked(heard, command.reservation(), false, command.connection());
+                yield next.equals(heard) ? state : state.with(next);
+            }
+            case NOT_ENROLLED, SEALED, PAUSED, MALFORMED, CONFLICT, ROUND_REGRESSION, STEP_REGRESSION, GUESSED -> state;
+        };
+    }
+
+    private static KeyState asked(KeyState key, Reservation request, boolean reserved, long connection) {
+        return key.doubt().isPresent() ? key.asked(request, reserved, connection) : key.reserved(request);
+    }
+
+    private static Transition guess(LedgerState state, int version, Command.Guess command) {
+        Optional<KeyState> taken = state.key(command.key())
+                .filter(key -> DoubleSignRule.allowsGuess(version, key, command.reservation()))
+                .map(key -> key.guessed(command.guess(), command.reservation()));
+        return noMove(taken.map(state::with).orElse(state), new Answer.Guessed(taken.isPresent()));
+    }
+
+    private static Transition returnGuess(LedgerState state, Command.Return command) {
+        Optional<KeyState> open =
+                state.key(command.key()).filter(key -> key.guesses().contains(command.guess()));
+        LedgerState next =
+                open.map(key -> state.with(key.returned(command.guess()))).orElse(state);
+        return noMove(next, new Answer.Returned(open.isPresent()));
     }
 
     private static Transition enrol(LedgerState state, int version, Command.Enrol command, long index) {
@@ -165,9 +174,10 @@ final class LedgerApply {
         if (before.isPresent()) {
             return noMove(state, again(before.get(), enrolment));
         }
-        Optional<String> fault = enrolment instanceof Enrolment.Floor floor
-                ? MarkCommands.faultOfBytes(version, key, floor)
-                : Optional.empty();
+        Optional<String> fault = switch (enrolment) {
+            case Enrolment.Floor floor -> MarkCommands.faultOfBytes(version, key, floor);
+            case Enrolment.NewChain _ -> Optional.empty();
+        };
         if (fault.isPresent()) {
             return noMove(state, refused(fault.get()));
         }
@@ -220,6 +230,11 @@ final class LedgerApply {
             }
         }
         return noMove(next, new Answer.Pauses(now));
+    }
+
+    private static KeyState paused(KeyState key, Pause pause) {
+        return key.with(
+                Optional.of(key.pause().map(earlier -> earlier.and(pause)).orElse(pause)));
     }
 
     /** @param since see {@link Doubt#since}; 0 if the ledger's version does not support confirmations */

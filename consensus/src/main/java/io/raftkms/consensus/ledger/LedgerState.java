@@ -156,24 +156,23 @@ public final class LedgerState {
      */
     public Optional<Decision> preview(KeyId key, Reservation request) {
         Decision decision = DoubleSignRule.decide(version, key(key), request);
-        if (decision instanceof Decision.Reuse) {
-            return Optional.of(decision);
-        }
-        if (decision instanceof Decision.Refuse refuse) {
-            return switch (refuse.reason()) {
-                case CONFLICT, MALFORMED -> Optional.of(decision);
-                case NOT_ENROLLED,
-                        SEALED,
-                        PAUSED,
-                        HEIGHT_REGRESSION,
-                        ROUND_REGRESSION,
-                        STEP_REGRESSION,
-                        BEYOND_JUMP_LIMIT,
-                        UNCONFIRMED,
-                        GUESSED -> Optional.empty();
-            };
-        }
-        return Optional.empty();
+        return switch (decision) {
+            case Decision.Reserve _ -> Optional.empty();
+            case Decision.Reuse _ -> Optional.of(decision);
+            case Decision.Refuse refuse ->
+                switch (refuse.reason()) {
+                    case CONFLICT, MALFORMED -> Optional.of(decision);
+                    case NOT_ENROLLED,
+                            SEALED,
+                            PAUSED,
+                            HEIGHT_REGRESSION,
+                            ROUND_REGRESSION,
+                            STEP_REGRESSION,
+                            BEYOND_JUMP_LIMIT,
+                            UNCONFIRMED,
+                            GUESSED -> Optional.empty();
+                };
+        };
     }
 
     /** SHA-256 over the state's encoding, 32 bytes: equal on all members that applied the same entries. */

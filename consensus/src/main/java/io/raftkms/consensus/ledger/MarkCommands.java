@@ -71,33 +71,8 @@ final class MarkCommands {
 
     private MarkCommands() {}
 
-    static Transition apply(LedgerState state, Entry entry, long index) {
-        Command command = entry.command();
-        Origin origin = new Origin(entry.version(), state.since(index));
-        if (command instanceof Command.Raise raise) {
-            return raise(state, raise, origin);
-        }
-        if (command instanceof Command.Lower lower) {
-            return lower(state, entry.version(), lower, index);
-        }
-        if (command instanceof Command.Seal seal) {
-            return seal(state, seal.key());
-        }
-        if (command instanceof Command.Unseal unseal) {
-            return TwinKeys.guard(state, unseal.key(), unseal(state, unseal, origin), Answer.Refused::new);
-        }
-        if (command instanceof Command.Confirm confirm) {
-            return confirm(state, confirm);
-        }
-        if (command instanceof Command.Distrust distrust) {
-            return state.key(distrust.key())
-                    .map(key -> unchanged(state.with(origin.doubted(key, false)), new Answer.Done()))
-                    .orElseGet(() -> notEnrolled(state, distrust.key()));
-        }
-        throw new IllegalStateException("unsupported command " + command.getClass());
-    }
-
-    private static Transition raise(LedgerState state, Command.Raise command, Origin origin) {
+    static Transition raise(LedgerState state, int version, Command.Raise command, long index) {
+        Origin origin = new Origin(version, state.since(index));
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -191,7 +166,7 @@ final class MarkCommands {
         return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
     }
 
-    private static Transition lower(LedgerState state, int version, Command.Lower command, long index) {
+    static Transition lower(LedgerState state, int version, Command.Lower command, long index) {
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -241,7 +216,7 @@ final class MarkCommands {
         return Optional.empty();
     }
 
-    private static Transition seal(LedgerState state, KeyId id) {
+    static Transition seal(LedgerState state, KeyId id) {
         Optional<KeyState> found = state.key(id);
         if (found.isEmpty()) {
             return notEnrolled(state, id);
@@ -254,7 +229,8 @@ final class MarkCommands {
         return moved(state, closed, new Answer.Sealed(closed.mark(), false));
     }
 
-    private static Transition unseal(LedgerState state, Command.Unseal command, Origin origin) {
+    static Transition unseal(LedgerState state, int version, Command.Unseal command, long index) {
+        Origin origin = new Origin(version, state.since(index));
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -297,7 +273,7 @@ final class MarkCommands {
         return refused(state, sealedText(key), key);
     }
 
-    private static Transition confirm(LedgerState state, Command.Confirm command) {
+    static Transition confirm(LedgerState state, Command.Confirm command) {
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -320,6 +296,13 @@ final class MarkCommands {
         KeyState next =
                 key.raised(new Enrolment.Floor(passed, Optional.empty())).confirmed(command.height());
         return moved(state, next, new Answer.Confirmed(passed));
+    }
+
+    static Transition distrust(LedgerState state, int version, KeyId id, long index) {
+        Origin origin = new Origin(version, state.since(index));
+        return state.key(id)
+                .map(key -> unchanged(state.with(origin.doubted(key, false)), new Answer.Done()))
+                .orElseGet(() -> notEnrolled(state, id));
     }
 
     /**

@@ -107,14 +107,13 @@ final class WireValues {
     }
 
     static EnrolmentRecord toRecord(Enrolment enrolment) {
-        if (enrolment instanceof Enrolment.NewChain start) {
-            return EnrolmentRecord.newBuilder()
-                    .setNewChain(NewChainRecord.newBuilder().setInitialHeight(start.initialHeight()))
-                    .build();
+        EnrolmentRecord.Builder wire = EnrolmentRecord.newBuilder();
+        switch (enrolment) {
+            case Enrolment.NewChain(long initialHeight) ->
+                wire.setNewChain(NewChainRecord.newBuilder().setInitialHeight(initialHeight));
+            case Enrolment.Floor floor -> wire.setFloor(toRecord(floor));
         }
-        return EnrolmentRecord.newBuilder()
-                .setFloor(toRecord((Enrolment.Floor) enrolment))
-                .build();
+        return wire.build();
     }
 
     static FloorRecord toRecord(Enrolment.Floor floor) {

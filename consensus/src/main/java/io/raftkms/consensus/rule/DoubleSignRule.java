@@ -114,9 +114,10 @@ public final class DoubleSignRule {
             }
             // The run that made the guess could still return it and sign different bytes. Other runs must therefore
             // reserve the guessed bytes instead of reusing them.
-            return repeated instanceof Decision.Reuse
-                    ? aboveMark(key, stored.get())
-                    : refuse(RefusalReason.GUESSED, key);
+            return switch (repeated) {
+                case Decision.Reuse _ -> aboveMark(key, stored.get());
+                case Decision.Reserve _, Decision.Refuse _ -> refuse(RefusalReason.GUESSED, key);
+            };
         }
         HeightRoundStep reached = key.reached();
         if (request.at().compareTo(reached) <= 0) {

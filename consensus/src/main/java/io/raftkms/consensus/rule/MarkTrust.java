@@ -40,12 +40,18 @@ public enum MarkTrust {
         if (paused) {
             return NONE;
         }
-        return enrolment instanceof Enrolment.NewChain ? WAITING_CHAIN : NEXT_BLOCK;
+        return switch (enrolment) {
+            case Enrolment.NewChain _ -> WAITING_CHAIN;
+            case Enrolment.Floor _ -> NEXT_BLOCK;
+        };
     }
 
     /** Whether this level allows any signature above the mark before the mark is confirmed. */
     public boolean allowsSigning() {
-        return this == NEXT_BLOCK || this == NEXT_VOTE || this == WAITING_CHAIN;
+        return switch (this) {
+            case NEXT_BLOCK, NEXT_VOTE, WAITING_CHAIN -> true;
+            case NONE, WITHOUT_FILE -> false;
+        };
     }
 
     /** The level that the operator's command set, before a node's requests changed it. */
