@@ -145,9 +145,10 @@ final class GroupChanges {
                     "the membership has changed in the meantime; the current membership is from log " + "entry "
                             + current.index());
         }
-        return change instanceof GroupChange.Add add
-                ? added(add, current)
-                : removed(((GroupChange.Remove) change).member(), current);
+        return switch (change) {
+            case GroupChange.Add add -> added(add, current);
+            case GroupChange.Remove(MemberId member) -> removed(member, current);
+        };
     }
 
     private CompletableFuture<List<MemberSettings.Member>> added(GroupChange.Add add, GroupConfiguration current) {

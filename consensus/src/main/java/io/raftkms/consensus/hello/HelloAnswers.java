@@ -58,13 +58,17 @@ public final class HelloAnswers {
             }
             return reply(new HelloVerdict.NotYet());
         }
-        if (call instanceof HelloCall.MissedMembership told && group.of(caller).place() != MembershipRole.REMOVED) {
-            missed.received(caller, told.group());
-        }
-        return call instanceof HelloCall.Greeting greeting
-                        && greeting.facts().member().equals(caller)
-                ? greeted(caller, greeting.facts())
-                : reply(new HelloVerdict.NotYet());
+        return switch (call) {
+            case HelloCall.Greeting(HelloFacts facts) ->
+                facts.member().equals(caller) ? greeted(caller, facts) : reply(new HelloVerdict.NotYet());
+            case HelloCall.MissedMembership told -> {
+                if (group.of(caller).place() != MembershipRole.REMOVED) {
+                    missed.received(caller, told.group());
+                }
+                yield reply(new HelloVerdict.NotYet());
+            }
+            case HelloCall.WhichStart _ -> reply(new HelloVerdict.NotYet());
+        };
     }
 
     private CompletableFuture<byte[]> greeted(MemberId caller, HelloFacts facts) {
@@ -88,13 +92,17 @@ public final class HelloAnswers {
         evidence.saveEvidence();
         MembershipRole.Found place = group.of(told.member());
         HelloVerdict verdict = HelloRule.judge(self.get().clusterId(), peers.current(), place.place(), told);
-        if (verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns unless && olderIsGone) {
-            verdict = new HelloVerdict.Accept(unless.joins());
-        }
-        if (verdict instanceof HelloVerdict.Accept) {
-            evidence.accepted(told, place);
-        }
-        return verdict;
+        return switch (verdict) {
+            case HelloVerdict.Accept _ -> {
+                evidence.accepted(told, place);
+                yield verdict;
+            }
+            case HelloVerdict.AcceptUnlessPreviousStartRuns(boolean joins) when olderIsGone -> {
+                evidence.accepted(told, place);
+                yield new HelloVerdict.Accept(joins);
+            }
+            case HelloVerdict.AcceptUnlessPreviousStartRuns _, HelloVerdict.NotYet _, HelloVerdict.Refuse _ -> verdict;
+        };
     }
 
     private HelloVerdict runsTwice(HelloFacts told) {

@@ -276,21 +276,22 @@ public final class HelloExchange implements AutoCloseable {
         if (file.formed() || !refusals.isEmpty()) {
             return;
         }
-        FormationStep step = FormationStep.of(file, self.get().joins(), others, voters, answers);
-        if (step instanceof FormationStep.Count count) {
-            peers.updateDurably(now -> now.counting(count.count()));
-            answers.clear();
-            round++;
-            if (others.isEmpty()) {
-                form();
+        switch (FormationStep.of(file, self.get().joins(), others, voters, answers)) {
+            case FormationStep.Wait _ -> {}
+            case FormationStep.Count(Map<MemberId, String> count) -> {
+                peers.updateDurably(now -> now.counting(count));
+                answers.clear();
+                round++;
+                if (others.isEmpty()) {
+                    form();
+                }
             }
-        } else if (step instanceof FormationStep.Form form) {
-            peers.updateDurably(now -> now.formedWith(form.count()));
-            LOG.info(
-                    "cluster formation complete{}",
-                    form.count().isEmpty()
-                            ? ": this member joins an existing cluster"
-                            : ": members " + form.count().keySet());
+            case FormationStep.Form(Map<MemberId, String> count) -> {
+                peers.updateDurably(now -> now.formedWith(count));
+                LOG.info(
+                        "cluster formation complete{}",
+                        count.isEmpty() ? ": this member joins an existing cluster" : ": members " + count.keySet());
+            }
         }
     }
 

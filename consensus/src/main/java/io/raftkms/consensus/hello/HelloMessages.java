@@ -38,22 +38,20 @@ public final class HelloMessages {
 
     static byte[] encode(HelloCall call) {
         HelloRequest.Builder wire = HelloRequest.newBuilder().setVersion(VERSION);
-        if (call instanceof HelloCall.Greeting greeting) {
-            wire.setGreeting(record(greeting.facts()));
-        } else if (call instanceof HelloCall.MissedMembership missed) {
-            GroupRecord.Builder group =
-                    GroupRecord.newBuilder().setIndex(missed.group().index());
-            missed.group()
-                    .members()
-                    .forEach(one -> group.addMembers(MemberRecord.newBuilder()
-                            .setMember(one.id().toString())
-                            .setHost(one.host())
-                            .setRaftPort(one.raftPort())
-                            .setPeerPort(one.peerPort())
-                            .setListener(one.listener())));
-            wire.setGroup(group);
-        } else {
-            wire.setWho(WhoRecord.getDefaultInstance());
+        switch (call) {
+            case HelloCall.Greeting(HelloFacts facts) -> wire.setGreeting(record(facts));
+            case HelloCall.MissedMembership(GroupConfiguration missed) -> {
+                GroupRecord.Builder group = GroupRecord.newBuilder().setIndex(missed.index());
+                missed.members()
+                        .forEach(one -> group.addMembers(MemberRecord.newBuilder()
+                                .setMember(one.id().toString())
+                                .setHost(one.host())
+                                .setRaftPort(one.raftPort())
+                                .setPeerPort(one.peerPort())
+                                .setListener(one.listener())));
+                wire.setGroup(group);
+            }
+            case HelloCall.WhichStart _ -> wire.setWho(WhoRecord.getDefaultInstance());
         }
         return wire.build().toByteArray();
     }
@@ -100,14 +98,13 @@ public final class HelloMessages {
         var wire = io.raftkms.consensus.hello.wire.HelloReply.newBuilder()
                 .setVersion(VERSION)
                 .setFacts(record(reply.facts()));
-        if (reply.verdict() instanceof HelloVerdict.Accept accept) {
-            wire.setAccept(AcceptRecord.newBuilder().setJoins(accept.joins()));
-        } else if (reply.verdict() instanceof HelloVerdict.Refuse refuse) {
-            wire.setRefuse(RefuseRecord.newBuilder()
-                    .setReason(refuse.reason().number())
-                    .setEvidence(refuse.evidence()));
-        } else {
-            wire.setNotYet(NotYetRecord.getDefaultInstance());
+        switch (reply.verdict()) {
+            case HelloVerdict.Accept(boolean joins) ->
+                wire.setAccept(AcceptRecord.newBuilder().setJoins(joins));
+            case HelloVerdict.Refuse(HelloReason reason, String evidence) ->
+                wire.setRefuse(RefuseRecord.newBuilder().setReason(reason.number()).setEvidence(evidence));
+            case HelloVerdict.NotYet _, HelloVerdict.AcceptUnlessPreviousStartRuns _ ->
+                wire.setNotYet(NotYetRecord.getDefaultInstance());
         }
         return wire.build().toByteArray();
     }

@@ -58,8 +58,12 @@ public final class HelloRule {
         if (!told.clusterId().equals(clusterId)) {
             return refuse(HelloReason.OTHER_CLUSTER, "expected cluster " + clusterId);
         }
-        boolean left = place == MembershipRole.ABSENT && (own.hasListed(told.member()) || !told.joins());
-        if (place == MembershipRole.REMOVED || left) {
+        boolean gone = switch (place) {
+            case REMOVED -> true;
+            case ABSENT -> own.hasListed(told.member()) || !told.joins();
+            case VOTER, LISTENER, UNKNOWN -> false;
+        };
+        if (gone) {
             return refuse(HelloReason.REPLACED, "the membership does not include " + told.member());
         }
         if (!own.formed()) {
@@ -73,18 +77,23 @@ public final class HelloRule {
         }
         HelloVerdict verdict =
                 own.known(told.member()).map(known -> judgeStart(known, told)).orElse(HelloVerdict.Accept.PLAIN);
-        boolean mayRun = !(verdict instanceof HelloVerdict.Refuse);
         boolean uncounted = !told.formed() && !own.counted().containsKey(told.member());
-        return mayRun && uncounted ? joining(verdict, own, place, told) : verdict;
+        if (!uncounted) {
+            return verdict;
+        }
+        return switch (verdict) {
+            case HelloVerdict.Accept _ -> joining(new HelloVerdict.Accept(true), own, place, told);
+            case HelloVerdict.AcceptUnlessPreviousStartRuns _ ->
+                joining(new HelloVerdict.AcceptUnlessPreviousStartRuns(true), own, place, told);
+            case HelloVerdict.NotYet _, HelloVerdict.Refuse _ -> verdict;
+        };
     }
 
-    private static HelloVerdict joining(HelloVerdict verdict, PeersFile own, MembershipRole place, HelloFacts told) {
+    /** @param ifJoins the verdict if the other member may join */
+    private static HelloVerdict joining(HelloVerdict ifJoins, PeersFile own, MembershipRole place, HelloFacts told) {
         boolean ran = told.joins() || !own.counted().isEmpty();
         return switch (place) {
-            case LISTENER, ABSENT ->
-                verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns
-                        ? new HelloVerdict.AcceptUnlessPreviousStartRuns(true)
-                        : new HelloVerdict.Accept(true);
+            case LISTENER, ABSENT -> ifJoins;
             case VOTER ->
                 ran ? refuse(HelloReason.BEGUN_ANEW, "the member is already a voter") : new HelloVerdict.NotYet();
             case UNKNOWN, REMOVED -> new HelloVerdict.NotYet();

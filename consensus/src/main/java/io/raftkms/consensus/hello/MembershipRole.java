@@ -19,7 +19,10 @@ public enum MembershipRole {
      */
     public record Found(MembershipRole place, boolean committed) {
         boolean listed() {
-            return committed && (place == VOTER || place == LISTENER);
+            return switch (place) {
+                case VOTER, LISTENER -> committed;
+                case ABSENT, REMOVED, UNKNOWN -> false;
+            };
         }
     }
 }

@@ -32,7 +32,10 @@ public record Remedy(
      */
     public record Host(RemedyPlace place, Optional<String> name, Optional<String> configuration) {
         public boolean isMember() {
-            return place == RemedyPlace.MEMBER || place == RemedyPlace.LEADER || place == RemedyPlace.EVERY_MEMBER;
+            return switch (place) {
+                case MEMBER, LEADER, EVERY_MEMBER -> true;
+                case RELAY, NODE, OTHER -> false;
+            };
         }
     }
 

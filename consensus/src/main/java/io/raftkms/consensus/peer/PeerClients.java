@@ -381,13 +381,14 @@ public final class PeerClients implements AutoCloseable {
         /** Connects if necessary, and schedules the next check as its last step, so that checks never overlap. */
         private void keepConnected() {
             ConnectivityState state = channel.getState(true);
-            if (state == ConnectivityState.READY) {
-                pace.connected();
-            }
             switch (state) {
                 case SHUTDOWN -> {}
                 case TRANSIENT_FAILURE -> later(timer, pace.next(), this::reconnect);
-                default -> channel.notifyWhenStateChanged(state, this::keepConnected);
+                case READY -> {
+                    pace.connected();
+                    channel.notifyWhenStateChanged(state, this::keepConnected);
+                }
+                case IDLE, CONNECTING -> channel.notifyWhenStateChanged(state, this::keepConnected);
             }
         }
 

@@ -51,19 +51,17 @@ public final class WelcomeCalls implements AutoCloseable {
 
     private CompletableFuture<WelcomeOutcome> failed(MemberPort port, Throwable failure) {
         String why = CallFailure.of(failure);
-        return switch (Status.fromThrowable(failure).getCode()) {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED) {
             // A removed member completes the handshake, so a probe would not see this refusal.
-            case PERMISSION_DENIED ->
-                CompletableFuture.completedFuture(new WelcomeOutcome.Failed(new ConnectionDiagnosis(
-                        CALLER,
-                        port,
-                        ConnectionStage.CERTIFICATE_REFUSED,
-                        CallerInterceptor.excludingMembershipIndex(failure).isPresent() ? NO_MEMBER : why)));
-            default ->
-                tls.probe()
-                        .start(CALLER, port, PROBE_STEP)
-                        .thenApply(seen -> new WelcomeOutcome.Failed(seen.afterFailedCall(why)));
-        };
+            return CompletableFuture.completedFuture(new WelcomeOutcome.Failed(new ConnectionDiagnosis(
+                    CALLER,
+                    port,
+                    ConnectionStage.CERTIFICATE_REFUSED,
+                    CallerInterceptor.excludingMembershipIndex(failure).isPresent() ? NO_MEMBER : why)));
+        }
+        return tls.probe()
+                .start(CALLER, port, PROBE_STEP)
+                .thenApply(seen -> new WelcomeOutcome.Failed(seen.afterFailedCall(why)));
     }
 
     @Override

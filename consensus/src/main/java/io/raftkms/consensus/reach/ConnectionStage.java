@@ -41,24 +41,84 @@ public enum ConnectionStage {
 
     /** Whether a port that nobody has opened looks like this, either directly or behind a proxy. */
     public boolean looksClosed() {
-        return this == REFUSED || this == CLOSED;
+        return switch (this) {
+            case REFUSED, CLOSED -> true;
+            case UNRESOLVED,
+                    NO_ROUTE,
+                    SILENT,
+                    STALLED,
+                    LARGE_PACKETS_LOST,
+                    OTHER_PROGRAM,
+                    OTHER_CLUSTER,
+                    OTHER_CA,
+                    OTHER_MEMBER,
+                    OTHER_ADDRESS,
+                    EXPIRED,
+                    NOT_YET_VALID,
+                    REVOKED,
+                    CERTIFICATE_REFUSED,
+                    NOT_READY,
+                    CONNECTED -> false;
+        };
     }
 
     /** Whether a stopped member looks like this. In the other stages, starting the member cannot be the cure. */
     boolean fitsStoppedMember() {
-        return this == NO_ROUTE || this == SILENT || this == REFUSED || this == CLOSED;
+        return switch (this) {
+            case NO_ROUTE, SILENT, REFUSED, CLOSED -> true;
+            case UNRESOLVED,
+                    STALLED,
+                    LARGE_PACKETS_LOST,
+                    OTHER_PROGRAM,
+                    OTHER_CLUSTER,
+                    OTHER_CA,
+                    OTHER_MEMBER,
+                    OTHER_ADDRESS,
+                    EXPIRED,
+                    NOT_YET_VALID,
+                    REVOKED,
+                    CERTIFICATE_REFUSED,
+                    NOT_READY,
+                    CONNECTED -> false;
+        };
     }
 
     /** Whether a lack of processor time at either end looks like this. These stages are all time-outs. */
     boolean fitsStarvedHost() {
-        return this == SILENT || this == STALLED || this == LARGE_PACKETS_LOST || this == NOT_READY;
+        return switch (this) {
+            case SILENT, STALLED, LARGE_PACKETS_LOST, NOT_READY -> true;
+            case UNRESOLVED,
+                    NO_ROUTE,
+                    REFUSED,
+                    CLOSED,
+                    OTHER_PROGRAM,
+                    OTHER_CLUSTER,
+                    OTHER_CA,
+                    OTHER_MEMBER,
+                    OTHER_ADDRESS,
+                    EXPIRED,
+                    NOT_YET_VALID,
+                    REVOKED,
+                    CERTIFICATE_REFUSED,
+                    CONNECTED -> false;
+        };
     }
 
     /** Whether the process on the port has shown that it runs, and that it is a member of this cluster. */
     boolean showsRunningMember() {
         return switch (this) {
             case OTHER_ADDRESS, EXPIRED, NOT_YET_VALID, REVOKED, CERTIFICATE_REFUSED, NOT_READY, CONNECTED -> true;
-            default -> false;
+            case UNRESOLVED,
+                    NO_ROUTE,
+                    SILENT,
+                    REFUSED,
+                    CLOSED,
+                    STALLED,
+                    LARGE_PACKETS_LOST,
+                    OTHER_PROGRAM,
+                    OTHER_CLUSTER,
+                    OTHER_CA,
+                    OTHER_MEMBER -> false;
         };
     }
 }
