@@ -104,15 +104,17 @@ public final class ConfirmationRule {
         }
         Facts facts = Facts.beforeSigning(key.reached(), Optional.of(new Watch(attempt.first())));
         for (SeenVote vote : votes) {
-            VoteFinding finding = SecondSignerRule.judge(vote, Authorship.of(vote, key), facts);
-            if (finding == VoteFinding.SECOND_SIGNER) {
-                return new Alarm(
-                        vote,
-                        new Command.Pause(new KeySelection.One(key.key()), new Pause(OptionalLong.empty(), true)));
-            }
-            if (finding == VoteFinding.ABOVE_MARK) {
-                HeightRoundStep end = HeightRoundStep.endOf(vote.at().height());
-                return new Raise(vote, new Command.Raise(key.key(), new Enrolment.Floor(end, Optional.empty())));
+            switch (SecondSignerRule.judge(vote, Authorship.of(vote, key), facts)) {
+                case SECOND_SIGNER -> {
+                    return new Alarm(
+                            vote,
+                            new Command.Pause(new KeySelection.One(key.key()), new Pause(OptionalLong.empty(), true)));
+                }
+                case ABOVE_MARK -> {
+                    HeightRoundStep end = HeightRoundStep.endOf(vote.at().height());
+                    return new Raise(vote, new Command.Raise(key.key(), new Enrolment.Floor(end, Optional.empty())));
+                }
+                case NOTHING, UNPROVEN -> {}
             }
         }
         for (SeenVote vote : votes) {

@@ -66,11 +66,16 @@ public final class SecondSignerRule {
     }
 
     private static VoteFinding ifGenuine(SeenVote vote, Authorship author, Facts facts) {
-        if (author == Authorship.OWN) {
-            return VoteFinding.NOTHING;
-        }
+        return switch (author) {
+            case OWN -> VoteFinding.NOTHING;
+            case FOREIGN -> unlessOwn(vote, facts.watch(), facts);
+            case UNKNOWN -> unlessOwn(vote, Optional.empty(), facts);
+        };
+    }
+
+    /** @param watched empty if the vote is not known to be foreign */
+    private static VoteFinding unlessOwn(SeenVote vote, Optional<Watch> watched, Facts facts) {
         long height = vote.at().height();
-        Optional<Watch> watched = facts.watch().filter(watch -> author == Authorship.FOREIGN);
         if (watched.filter(watch -> watch.start().provesAnotherSigner(height, vote.notBefore()))
                 .isPresent()) {
             return VoteFinding.SECOND_SIGNER;

@@ -172,8 +172,12 @@ public final class BlockWatch {
             List<String> reasons = new ArrayList<>();
             Sighting found = Sighting.NOT_KNOWN_YET;
             for (NodeRpc node : List.copyOf(nodes)) {
-                if (found == Sighting.SIGNED
-                        || (found == Sighting.ABSENT && !pause(node).isOver())) {
+                boolean skip = switch (found) {
+                    case SIGNED -> true;
+                    case ABSENT -> !pause(node).isOver();
+                    case NOT_KNOWN_YET -> false;
+                };
+                if (skip) {
                     continue;
                 }
                 try {

@@ -28,7 +28,10 @@ public enum ExportFormat {
 
     /** Whether this is a node's priv_validator_state.json, which contains the last signature. */
     public boolean isNodeFile() {
-        return this == FILEPV || this == AMINO;
+        return switch (this) {
+            case FILEPV, AMINO -> true;
+            case TMKMS, BUNDLE -> false;
+        };
     }
 
     public static Optional<ExportFormat> named(String name) {

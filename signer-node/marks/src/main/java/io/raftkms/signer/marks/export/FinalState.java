@@ -14,6 +14,7 @@ import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -58,12 +59,13 @@ public record FinalState(
     private static FinalState read(KeyId key, ExitRequest.File given, boolean keyProven) {
         StateFile file = parse(given);
         ImportedState found = judge(key, file);
-        Optional<String> whyForeign = Optional.empty();
-        if (found instanceof ImportedState.Foreign foreign) {
-            whyForeign = Optional.of(foreign.why());
-        } else if (file instanceof HorcruxStateFile horcrux) {
-            whyForeign = horcrux.whyForeign(given.name(), key.publicKey(), keyProven);
-        }
+        Optional<String> whyForeign = switch (found) {
+            case ImportedState.Foreign(String why) -> Optional.of(why);
+            case ImportedState.Reusable _, ImportedState.FloorOnly _, ImportedState.NothingSigned _ ->
+                file instanceof HorcruxStateFile horcrux
+                        ? horcrux.whyForeign(given.name(), key.publicKey(), keyProven)
+                        : Optional.empty();
+        };
         if (whyForeign.isPresent()) {
             throw new CommandException(
                     MessageCode.IMPORT_FOREIGN, given.name() + " does not belong to this key: " + whyForeign.get());
@@ -71,20 +73,25 @@ public record FinalState(
         if (found instanceof ImportedState.NothingSigned) {
             return only(HeightRoundStep.ZERO);
         }
-        if (file instanceof TmkmsStateFile tmkms) {
-            // Amino JSON without a signature is read as a tmkms file for nil, but says nothing about the block.
-            boolean namesBlock = new String(given.content(), StandardCharsets.UTF_8).contains("\"block_id\"");
-            return new FinalState(
-                    file.at(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.of(tmkms.block()).filter(any -> namesBlock));
-        }
-        Optional<ByteString> bytes = file.last().map(PrivValidatorStateFile.Signed::signBytes);
-        Optional<BlockId> block = bytes.flatMap(FinalState::blockOf);
-        return found instanceof ImportedState.Reusable
-                ? new FinalState(file.at(), bytes, file.last().map(PrivValidatorStateFile.Signed::signature), block)
-                : new FinalState(file.at(), Optional.empty(), Optional.empty(), block);
+        return switch (file) {
+            case TmkmsStateFile tmkms -> {
+                // Amino JSON without a signature is read as a tmkms file for nil, but says nothing about the block.
+                boolean namesBlock = new String(given.content(), StandardCharsets.UTF_8).contains("\"block_id\"");
+                yield new FinalState(
+                        file.at(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(tmkms.block()).filter(_ -> namesBlock));
+            }
+            case PrivValidatorStateFile _, HorcruxStateFile _ -> {
+                Optional<ByteString> bytes = file.last().map(PrivValidatorStateFile.Signed::signBytes);
+                Optional<ByteString> signature = file.last().map(PrivValidatorStateFile.Signed::signature);
+                Optional<BlockId> block = bytes.flatMap(FinalState::blockOf);
+                yield found instanceof ImportedState.Reusable
+                        ? new FinalState(file.at(), bytes, signature, block)
+                        : new FinalState(file.at(), Optional.empty(), Optional.empty(), block);
+            }
+        };
     }
 
     private static ImportedState judge(KeyId key, StateFile file) {
@@ -170,11 +177,10 @@ public record FinalState(
     }
 
     private static Optional<BlockId> blockOf(ByteString signBytes) {
-        return CanonicalMessage.parse(signBytes).flatMap(message -> {
-            if (message instanceof CanonicalVote vote) {
-                return Optional.of(vote.blockId());
-            }
-            return message instanceof CanonicalProposal proposal ? Optional.of(proposal.blockId()) : Optional.empty();
+        return CanonicalMessage.parse(signBytes).flatMap(message -> switch (message) {
+            case CanonicalVote vote -> Optional.of(vote.blockId());
+            case CanonicalProposal proposal -> Optional.of(proposal.blockId());
+            case CanonicalExtension _ -> Optional.empty();
         });
     }
 }

@@ -80,20 +80,22 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
     }
 
     private static ChosenFile of(SignerFile file, KeyId key, boolean mayBeEmpty) {
-        ImportedState found = read(file, key);
-        if (found instanceof ImportedState.Reusable reusable) {
-            return new ChosenFile(file, new Enrolment.Floor(reusable.at(), Optional.of(reusable.signBytes())), null);
-        }
-        if (found instanceof ImportedState.FloorOnly only) {
-            return new ChosenFile(
-                    file,
-                    new Enrolment.Floor(only.at(), Optional.empty()),
-                    "imported only the position, without the last signature, because " + only.why());
-        }
-        if (!mayBeEmpty) {
-            throw nothingSigned();
-        }
-        return new ChosenFile(file, new Enrolment.NewChain(1), null);
+        return switch (read(file, key)) {
+            case ImportedState.Reusable reusable ->
+                new ChosenFile(file, new Enrolment.Floor(reusable.at(), Optional.of(reusable.signBytes())), null);
+            case ImportedState.FloorOnly only ->
+                new ChosenFile(
+                        file,
+                        new Enrolment.Floor(only.at(), Optional.empty()),
+                        "imported only the position, without the last signature, because " + only.why());
+            // requireOwn has already refused a foreign file.
+            case ImportedState.NothingSigned _, ImportedState.Foreign _ -> {
+                if (!mayBeEmpty) {
+                    throw nothingSigned();
+                }
+                yield new ChosenFile(file, new Enrolment.NewChain(1), null);
+            }
+        };
     }
 
     private static ImportedState read(SignerFile file, KeyId key) {
@@ -130,10 +132,10 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
     }
 
     Enrolment.Floor floor() {
-        if (enrolment instanceof Enrolment.Floor floor) {
-            return floor;
-        }
-        throw nothingSigned();
+        return switch (enrolment) {
+            case Enrolment.Floor floor -> floor;
+            case Enrolment.NewChain _ -> throw nothingSigned();
+        };
     }
 
     private static CommandException nothingSigned() {

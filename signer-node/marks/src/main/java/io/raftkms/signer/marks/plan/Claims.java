@@ -83,12 +83,17 @@ public final class Claims {
             return;
         }
         proposal.requested = given.mark();
-        if (given instanceof Enrolment.NewChain) {
-            proposal.source = Proposal.Source.NEW_CHAIN;
-            proposal.ground = () -> OpenHeightRule.NEW_CHAIN;
-            proposal.add(new Command.Enrol(key, given));
-            return;
+        switch (given) {
+            case Enrolment.NewChain _ -> {
+                proposal.source = Proposal.Source.NEW_CHAIN;
+                proposal.ground = () -> OpenHeightRule.NEW_CHAIN;
+                proposal.add(new Command.Enrol(key, given));
+            }
+            case Enrolment.Floor floor -> firstHeight(floor);
         }
+    }
+
+    private void firstHeight(Enrolment.Floor given) {
         proposal.source = Proposal.Source.HEIGHT;
         // A repeated command must find its own enrollment.
         boolean repeats = state.filter(known -> known.enrolment().equals(given)).isPresent();

@@ -129,18 +129,19 @@ final class MarkAdvice {
 
     /** What the operator must know before the key signs on this ground. */
     static Optional<String> caveat(Ground ground, long height) {
-        if (ground instanceof Ground.StateFile file && !file.unread().isEmpty()) {
-            return Optional.of(mayHoldVote(file.unread(), height));
-        }
-        if (ground instanceof Ground.NetworkHeard heard) {
-            return Optional.of((heard.soleValidator()
-                            ? "the key is the chain's sole validator, so only its own nodes were read"
-                            : "the votes of " + percent(heard.unheard(), heard.total())
-                                    + " of the voting power are missing")
-                    + ". A node that is down or cut off can still hold a vote of the key. "
-                    + SigningTwice.from(height));
-        }
-        return word(ground, height).map(override -> override + ". " + SigningTwice.from(height));
+        return switch (ground) {
+            case Ground.StateFile(List<String> unread) ->
+                unread.isEmpty() ? Optional.empty() : Optional.of(mayHoldVote(unread, height));
+            case Ground.NetworkHeard(long unheard, long total, boolean soleValidator) ->
+                Optional.of((soleValidator
+                                ? "the key is the chain's sole validator, so only its own nodes were read"
+                                : "the votes of " + percent(unheard, total) + " of the voting power are missing")
+                        + ". A node that is down or cut off can still hold a vote of the key. "
+                        + SigningTwice.from(height));
+            case Ground.OperatorsWord _ ->
+                word(ground, height).map(override -> override + ". " + SigningTwice.from(height));
+            case Ground.Settled _, Ground.Missing _ -> Optional.empty();
+        };
     }
 
     /** Present for an override. The output and the audit log get this sentence. */

@@ -96,10 +96,12 @@ final class OpenHeightRule {
         if (!chain.hasRpc()) {
             return WITHOUT_RPC;
         }
-        return new Ground.OperatorsWord(
-                hear(chain.openVotes()) instanceof Ground.Missing missing
-                        ? missing.observed()
-                        : "the nodes were read only once, so a vote may still be on its way to them");
+        String unchecked = switch (hear(chain.openVotes())) {
+            case Ground.Missing(_, String observed) -> observed;
+            case Ground.NetworkHeard _, Ground.StateFile _, Ground.OperatorsWord _, Ground.Settled _ ->
+                "the nodes were read only once, so a vote may still be on its way to them";
+        };
+        return new Ground.OperatorsWord(unchecked);
     }
 
     private Ground hear(OpenVotes votes) {

@@ -30,7 +30,12 @@ public final class PlanMessages {
     }
 
     public static PlanReport report(Planned planned) {
-        Plan plan = planned.plan() instanceof Plan.Wait wait ? new Plan.Refuse(wait.reason()) : planned.plan();
+        Plan plan = planned.plan();
+        FailureReport failure = switch (plan) {
+            case Plan.Refuse refuse -> FailureReport.of(refuse.toException());
+            case Plan.Wait wait -> FailureReport.of(new Plan.Refuse(wait.reason()).toException());
+            case Plan.Done _, Gate.Cleared _, Plan.Ask _ -> null;
+        };
         return new PlanReport(
                 Stream.concat(
                                 planned.notes().stream().map(Advice::sentence),
@@ -38,8 +43,8 @@ public final class PlanMessages {
                         .toList(),
                 planned.result().orElse(null),
                 planned.file().map(SignerFile::path).orElse(null),
-                plan instanceof Plan.Refuse refuse ? FailureReport.of(refuse.toException()) : null,
-                planned.plan() instanceof Plan.Wait,
+                failure,
+                plan instanceof Plan.Wait,
                 plan instanceof Plan.Ask ask
                         ? new PlanReport.Question(ask.statement().name(), ask.height())
                         : null,

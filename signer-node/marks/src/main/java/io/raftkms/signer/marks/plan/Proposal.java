@@ -35,7 +35,14 @@ final class Proposal {
         /** The key keeps the mark that it has. */
         UNCHANGED,
         /** From a lost cluster, or from the key that a rotation replaces. */
-        INHERITED
+        INHERITED;
+
+        boolean replacesMark() {
+            return switch (this) {
+                case NEW_CHAIN, STATE_FILE, HEIGHT -> true;
+                case UNCHANGED, INHERITED -> false;
+            };
+        }
     }
 
     /**
@@ -218,20 +225,36 @@ final class Proposal {
 
     /** Whether the operator has made this statement, and it applies to this proposal. */
     boolean has(Statement statement) {
-        boolean promisesLess = statement == Statement.NEVER_SIGNED
-                && intent.reply(statement)
+        return switch (statement) {
+            case NEW_CHAIN -> source == Source.NEW_CHAIN;
+            case NEVER_SIGNED -> {
+                boolean promisesLess = intent.reply(statement)
                         .filter(reply -> reply.shown() > OpenVotes.heightAfter(floor()))
                         .isPresent();
-        boolean lacksSeal = statement == Statement.NEVER_USED_ELSEWHERE
-                && before.filter(KeyState::sealed).isEmpty();
-        return statement == Statement.NEW_CHAIN
-                ? source == Source.NEW_CHAIN
-                : intent.has(statement) && !promisesLess && !lacksSeal;
+                yield intent.has(statement) && !promisesLess;
+            }
+            case NEVER_USED_ELSEWHERE ->
+                intent.has(statement) && before.filter(KeyState::sealed).isPresent();
+            case OLD_SIGNER_STOPPED,
+                    ALREADY_STOPPED,
+                    NO_STATE_FILE,
+                    WATCH_FIRST,
+                    WATCH_BLOCKS,
+                    CHAIN_HEIGHT,
+                    CHAIN_WAITS,
+                    NOT_ROLLED_BACK,
+                    IGNORE_HORCRUX,
+                    HALTED_HEIGHT,
+                    IGNORE_RPC,
+                    IGNORE_HIGHER_STATE,
+                    ACCEPT_HALT,
+                    NO_TERMINAL -> intent.has(statement);
+        };
     }
 
     Planned planned(Plan plan, Optional<Planned.Open> open) {
         Optional<Observation> observation = Optional.of(plan)
-                .filter(any -> plan instanceof Gate.Cleared && source != Source.INHERITED && source != Source.UNCHANGED)
+                .filter(any -> plan instanceof Gate.Cleared && source.replacesMark())
                 .map(cleared -> new Observation(
                         hasRpc(),
                         Math.max(newest, rpcHeight().orElse(0L)),
@@ -251,13 +274,31 @@ final class Proposal {
         Answer first = steps.isEmpty()
                 ? new Answer.Raised(mark(), true)
                 : steps.getFirst().answer();
-        boolean already = (first instanceof Answer.Enrolled enrolled && enrolled.already())
-                || (first instanceof Answer.Raised raised && raised.already());
-        String ofEnrolled = first instanceof Answer.Unsealed ? EnrolmentReport.UNSEAL : EnrolmentReport.RAISE;
-        String action = first instanceof Answer.Enrolled ? EnrolmentReport.ENROL : ofEnrolled;
+        return Optional.of(
+                switch (first) {
+                    case Answer.Enrolled(_, boolean already) -> done(EnrolmentReport.ENROL, already);
+                    case Answer.Unsealed _ -> done(EnrolmentReport.UNSEAL, false);
+                    case Answer.Raised(_, boolean already) -> done(EnrolmentReport.RAISE, already);
+                    case Answer.Done _,
+                            Answer.Decided _,
+                            Answer.Guessed _,
+                            Answer.Returned _,
+                            Answer.EnrolmentRefused _,
+                            Answer.Lowered _,
+                            Answer.Sealed _,
+                            Answer.Defined _,
+                            Answer.Rotated _,
+                            Answer.Confirmed _,
+                            Answer.Pauses _,
+                            Answer.Upgraded _,
+                            Answer.Refused _ -> done(EnrolmentReport.RAISE, false);
+                });
+    }
+
+    private EnrolmentReport done(String action, boolean already) {
         String note = file.filter(any -> !steps.isEmpty()).map(ChosenFile::note).orElse(null);
-        return Optional.of(EnrolmentReport.done(
+        return EnrolmentReport.done(
                         key, mark(), action, already, file.map(ChosenFile::kind).orElse(null), note)
-                .with(Remarks.onResult(this)));
+                .with(Remarks.onResult(this));
     }
 }

@@ -30,10 +30,24 @@ public record Rehearsal(Command command, Answer answer, LedgerState next) {
 
     /** The ledger's reason, if this answer is a refusal. */
     public static Optional<String> refusal(Answer answer) {
-        if (answer instanceof Answer.EnrolmentRefused refused) {
-            return Optional.of(refused.reason());
-        }
-        return answer instanceof Answer.Refused refused ? Optional.of(refused.reason()) : Optional.empty();
+        return switch (answer) {
+            case Answer.EnrolmentRefused(String reason, _) -> Optional.of(reason);
+            case Answer.Refused(String reason, _) -> Optional.of(reason);
+            case Answer.Done _,
+                    Answer.Decided _,
+                    Answer.Guessed _,
+                    Answer.Returned _,
+                    Answer.Enrolled _,
+                    Answer.Raised _,
+                    Answer.Lowered _,
+                    Answer.Sealed _,
+                    Answer.Defined _,
+                    Answer.Rotated _,
+                    Answer.Confirmed _,
+                    Answer.Unsealed _,
+                    Answer.Pauses _,
+                    Answer.Upgraded _ -> Optional.empty();
+        };
     }
 
     /** Present if the ledger's real answer ends the plan. The rest of an enrollment must not follow someone else's. */

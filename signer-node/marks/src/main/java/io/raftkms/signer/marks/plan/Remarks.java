@@ -29,11 +29,9 @@ final class Remarks {
             long open = proposal.mark().nextHeight();
             proposal.say("warning: --chain-waits lets the key sign at height " + open + ". " + SigningTwice.from(open));
         }
-        boolean replacesMark =
-                proposal.source != Proposal.Source.UNCHANGED && proposal.source != Proposal.Source.INHERITED;
         if (!proposal.isFirst()
                 || proposal.wasInUse()
-                || !replacesMark
+                || !proposal.source.replacesMark()
                 || proposal.commands().stream().allMatch(Command.Raise.class::isInstance)) {
             return;
         }

@@ -223,7 +223,29 @@ final class Wording {
             case Finding.NoEvidence _
             when Stream.of(finding.rule().unless()).noneMatch(proposal::has) && proposal.intent.isDryRun() ->
                 Advice.of("note: the command will ask for that override, and a script needs --ignore-rpc");
-            default -> Advice.NONE;
+            case Finding.RecoveryPending _,
+                    Finding.RemoteUnsealing _,
+                    Finding.FileAtSeal _,
+                    Finding.HomeObjects _,
+                    Finding.LedgerRefuses _,
+                    Finding.KeyUnusable _,
+                    Finding.WrongChain _,
+                    Finding.NoRpc _,
+                    Finding.RelayWouldConfirm _,
+                    Finding.MayHalt _,
+                    Finding.HeightUnknown _,
+                    Finding.HeightUnconfirmed _,
+                    Finding.NoFirstBlock _,
+                    Finding.BelowSignature _,
+                    Finding.BelowVote _,
+                    Finding.LiftedFarAbove _,
+                    Finding.OldSignerMayRun _,
+                    Finding.WatchDue _,
+                    Finding.NotWaiting _,
+                    Finding.EvidenceIncomplete _,
+                    Finding.NoEvidence _,
+                    Finding.HeightOfNode _,
+                    Finding.HaltUnconfirmed _ -> Advice.NONE;
         };
         return Optional.of(advice).filter(any -> !advice.equals(Advice.NONE));
     }

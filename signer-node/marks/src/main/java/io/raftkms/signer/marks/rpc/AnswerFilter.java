@@ -136,7 +136,10 @@ final class AnswerFilter {
     }
 
     private boolean isOpen() {
-        return place != Place.END && place != Place.MALFORMED;
+        return switch (place) {
+            case KEPT, DROPPED, VOTES -> true;
+            case END, MALFORMED -> false;
+        };
     }
 
     private void readTokens() throws IOException {
@@ -157,18 +160,23 @@ final class AnswerFilter {
     private void take(JsonToken token, JsonStreamContext at) throws IOException {
         int depth = at.getNestingDepth();
         require(depth <= MAX_DEPTH, "is nested more than " + MAX_DEPTH + " levels deep");
-        if (place == Place.KEPT) {
-            keep(token, at);
-        } else if (depth > endDepth) {
-            if (place == Place.VOTES) {
-                vote(token, at);
+        switch (place) {
+            case KEPT -> keep(token, at);
+            case DROPPED -> {
+                if (depth <= endDepth) {
+                    place = Place.KEPT;
+                }
             }
-        } else {
-            if (place == Place.VOTES) {
-                values += votes.moveTo(out);
-                requireFewValues();
+            case VOTES -> {
+                if (depth > endDepth) {
+                    vote(token, at);
+                } else {
+                    values += votes.moveTo(out);
+                    requireFewValues();
+                    place = Place.KEPT;
+                }
             }
-            place = Place.KEPT;
+            case END, MALFORMED -> throw new IllegalStateException("no token is read after the end of the answer");
         }
         if (depth == 0) {
             place = Place.END;

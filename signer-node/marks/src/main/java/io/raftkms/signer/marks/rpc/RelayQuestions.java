@@ -99,11 +99,13 @@ public final class RelayQuestions implements RelayedRpc {
         } catch (IllegalArgumentException unreadable) {
             return CompletableFuture.completedFuture(NOTHING);
         }
-        if (call instanceof Answer answer) {
-            take(caller, answer);
-            return CompletableFuture.completedFuture(NOTHING);
-        }
-        return fetch(caller, (Fetch) call);
+        return switch (call) {
+            case Answer answer -> {
+                take(caller, answer);
+                yield CompletableFuture.completedFuture(NOTHING);
+            }
+            case Fetch fetch -> fetch(caller, fetch);
+        };
     }
 
     private synchronized void take(Caller caller, Answer answer) {

@@ -24,6 +24,9 @@ public enum RpcMethod {
     static final int ALWAYS_KNOWN = 4;
 
     boolean hasAddress() {
-        return this == SIGNING_INFO || this == OPERATOR || this == STAKING_RECORD;
+        return switch (this) {
+            case SIGNING_INFO, OPERATOR, STAKING_RECORD -> true;
+            case STATUS, COMMIT, VALIDATORS, CONSENSUS_STATE, SLASHING_PARAMS, CONSUMER_PORT, UPGRADE_PLAN -> false;
+        };
     }
 }
