@@ -4,22 +4,20 @@ import io.raftkms.consensus.MemberSettings.Timeouts;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The waits and time limits of a failover. The constants follow from the validator node's deadline, and the methods from
- * the election timeouts. {@code FailoverBudgetTest} adds them up for each profile.
- *
- * <table>
- * <caption>What a request waits for after one fault. With every profile, the sum is less than {@link #HOLD}</caption>
- * <tr><th>fault<th>until it is noticed<th>then
- * <tr><td>the leader's process ends<td>{@link #afterDisconnect}<td>an election
- * <tr><td>the leader falls silent<td>one or two election timeouts<td>an election
- * <tr><td>the leader's disk hangs<td>{@link #DISK_STALL}, and one or two election timeouts<td>an election
- * <tr><td>the leader's key fails<td>{@link #KEY_FAILURE}, and {@link #KEY_PROOF} on a new leader<td>a handover
- * </table>
- *
- * <p>Waits that grow with repeated failures may exceed the hold, because haste has not helped by then. The node then asks
- * again. {@code ElectionBackoff} and {@code LeadershipPolicy} limit these waits.
- */
+/// The waits and time limits of a failover. The constants follow from the validator node's deadline, and the methods
+/// from the election timeouts. `FailoverBudgetTest` adds them up for each profile.
+///
+/// What a request waits for after one fault. With every profile, the sum is less than [#HOLD]:
+///
+/// | fault                     | until it is noticed                              | then        |
+/// |---------------------------|--------------------------------------------------|-------------|
+/// | the leader's process ends | [#afterDisconnect]                               | an election |
+/// | the leader falls silent   | one or two election timeouts                     | an election |
+/// | the leader's disk hangs   | [#DISK_STALL], and one or two election timeouts  | an election |
+/// | the leader's key fails    | [#KEY_FAILURE], and [#KEY_PROOF] on a new leader | a handover  |
+///
+/// Waits that grow with repeated failures may exceed the hold, because haste has not helped by then. The node then asks
+/// again. `ElectionBackoff` and `LeadershipPolicy` limit these waits.
 @NullMarked
 public record FailoverBudget(Timeouts timeouts) {
     /** How long an unmodified validator node waits for an answer. */

@@ -44,29 +44,28 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 
-/**
- * Changes the membership on the leader, one member at a time, and only if the membership has not changed since the
- * caller read it. A new voter must catch up before it gets a Raft vote: Ratis first sends it the log (or a snapshot),
- * as it does for a listener, and only then writes the configuration entry. A new voter is not added as a listener
- * first, because Ratis 3.3 never marks a listener as caught up, and every later change would wait for it.
- *
- * <table>
- *   <caption>Refused changes</caption>
- *   <tr><td>another change is in progress, or the newest one is not committed<td>CONFLICT
- *   <tr><td>a member with that name or id already exists; the member to remove does not exist<td>NO_SUCH_CHANGE
- *   <tr><td>the new member was removed before<td>NO_SUCH_CHANGE
- *   <tr><td>another member has the address, unless it is silent and the new member answers in its place
- *       <td>NO_SUCH_CHANGE
- *   <tr><td>a voter is added to a single-member cluster, or removed from a cluster of three or two (decision 0057)
- *       <td>TOO_FEW
- *   <tr><td>only witnesses would be left as voters<td>TOO_FEW
- *   <tr><td>a witness would be added as a listener<td>NO_SUCH_CHANGE
- *   <tr><td>fewer than a majority of the new voters answer and are up to date<td>QUORUM
- *   <tr><td>the member to remove is the leader<td>LEADS
- *   <tr><td>the new member, or a listener, does not answer<td>NO_ANSWER
- *   <tr><td>the answer of the new member shows that it must not be added<td>UNFIT
- * </table>
- */
+/// Changes the membership on the leader, one member at a time, and only if the membership has not changed since the
+/// caller read it. A new voter must catch up before it gets a Raft vote: Ratis first sends it the log (or a snapshot),
+/// as it does for a listener, and only then writes the configuration entry. A new voter is not added as a listener
+/// first, because Ratis 3.3 never marks a listener as caught up, and every later change would wait for it.
+///
+/// Refused changes:
+///
+/// | #  | condition                                                                         | refusal        |
+/// |----|-----------------------------------------------------------------------------------|----------------|
+/// | 1  | another change is in progress, or the newest one is not committed                 | CONFLICT       |
+/// | 2  | a member with that name or id already exists; the member to remove does not exist | NO_SUCH_CHANGE |
+/// | 3  | the new member was removed before                                                 | NO_SUCH_CHANGE |
+/// | 4  | another member has the address, unless it is silent and the new member answers in | NO_SUCH_CHANGE |
+/// |    | its place                                                                         |                |
+/// | 5  | a voter is added to a single-member cluster, or removed from a cluster of three   | TOO_FEW        |
+/// |    | or two (decision 0057)                                                            |                |
+/// | 6  | only witnesses would be left as voters                                            | TOO_FEW        |
+/// | 7  | a witness would be added as a listener                                            | NO_SUCH_CHANGE |
+/// | 8  | fewer than a majority of the new voters answer and are up to date                 | QUORUM         |
+/// | 9  | the member to remove is the leader                                                | LEADS          |
+/// | 10 | the new member, or a listener, does not answer                                    | NO_ANSWER      |
+/// | 11 | the answer of the new member shows that it must not be added                      | UNFIT          |
 final class GroupChanges {
     /** With fewer voters, the cluster cannot lose any of them. */
     private static final int FEWEST_VOTERS = 3;

@@ -37,21 +37,17 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Submits commands to the Raft server of this process. Each submission has a new call id, under a client id that is
- * generated at startup. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
- * whether two requests are the same.
- *
- * <table>
- *   <caption>Outcomes</caption>
- *   <tr><th>result from Ratis<th>{@link Submission}
- *   <tr><td>(not asked: this member is still replaying its log after a restart)<td>no outcome, never appended
- *   <tr><td>success<td>applied, with the ledger's answer
- *   <tr><td>any error before the entry was passed to the log<td>no outcome, never appended
- *   <tr><td>any later error (stepped down, closing)<td>no outcome
- *   <tr><td>no reply in time<td>no outcome
- * </table>
- */
+/// Submits commands to the Raft server of this process. Each submission has a new call id, under a client id that is
+/// generated at startup. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
+/// whether two requests are the same.
+///
+/// | result from Ratis                                                   | [Submission]                      |
+/// |---------------------------------------------------------------------|-----------------------------------|
+/// | (not asked: this member is still replaying its log after a restart) | no outcome, never appended        |
+/// | success                                                             | applied, with the ledger's answer |
+/// | any error before the entry was passed to the log                    | no outcome, never appended        |
+/// | any later error (stepped down, closing)                             | no outcome                        |
+/// | no reply in time                                                    | no outcome                        |
 final class InProcessSubmission {
     private static final Logger LOG = LoggerFactory.getLogger(InProcessSubmission.class);
     private static final Submission.NoOutcome BEHIND =

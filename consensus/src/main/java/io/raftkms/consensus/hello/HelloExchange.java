@@ -380,29 +380,28 @@ public final class HelloExchange implements AutoCloseable {
         ended = true;
     }
 
-    /**
-     * The next step of an unformed member, computed as a pure function of one round of answers. A <i>count</i> lists
-     * the founding members with the first start id of each member's data directory. Decision 0035 explains why
-     * formation takes two steps.
-     *
-     * <table>
-     *   <caption>Local state and answers</caption>
-     *   <tr><th>answers<th>step
-     *   <tr><td>a formed member has counted this data directory<td>form with that member's count
-     *   <tr><td>more than half of the other voters accept this member as joining<td>form without a count
-     *   <tr><td>this member was created to join<td>wait: it takes no part in the formation
-     *   <tr><td>not all others have answered<td>wait
-     *   <tr><td>one of them is formed (and did not count this member)<td>wait: it will refuse this member, or the
-     *       membership will show whether this member joins
-     *   <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again,
-     *       ask again
-     *   <tr><td>all are unformed and report the same count<td>form with that count
-     *   <tr><td>all are unformed; some do not report the same count yet<td>wait
-     * </table>
-     *
-     * <p>"All" excludes members that were created to join. It includes listeners, because they too start with an empty
-     * disk only once.
-     */
+    /// The next step of an unformed member, computed as a pure function of one round of answers. A _count_ lists the
+    /// founding members with the first start id of each member's data directory. Decision 0035 explains why formation
+    /// takes two steps.
+    ///
+    /// Local state and answers:
+    ///
+    /// | # | answers                                                 | step                                           |
+    /// |---|---------------------------------------------------------|------------------------------------------------|
+    /// | 1 | a formed member has counted this data directory         | form with that member's count                  |
+    /// | 2 | more than half of the other voters accept this member   | form without a count                           |
+    /// |   | as joining                                              |                                                |
+    /// | 3 | this member was created to join                         | wait: it takes no part in the formation        |
+    /// | 4 | not all others have answered                            | wait                                           |
+    /// | 5 | one of them is formed (and did not count this member)   | wait: it will refuse this member, or the       |
+    /// |   |                                                         | membership will show whether this member joins |
+    /// | 6 | all are unformed; this member's count does not match    | count again, ask again                         |
+    /// |   | exactly these data directories                          |                                                |
+    /// | 7 | all are unformed and report the same count              | form with that count                           |
+    /// | 8 | all are unformed; some do not report the same count yet | wait                                           |
+    ///
+    /// "All" excludes members that were created to join. It includes listeners, because they too start with an empty
+    /// disk only once.
     sealed interface FormationStep {
         /** Keep asking. */
         record Wait() implements FormationStep {}

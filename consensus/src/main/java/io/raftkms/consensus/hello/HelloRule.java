@@ -8,43 +8,42 @@ import io.raftkms.consensus.storage.PeerRecord;
 import io.raftkms.consensus.storage.PeersFile;
 import java.util.Optional;
 
-/**
- * Decides whether another member may run. The verdict is a pure function of this member's records and the facts that
- * the other member reports. The first matching row applies; "it" is the other member. A member is <i>formed</i> once
- * Raft may run on it. A member is <i>counted</i> if it took part in forming the cluster.
- *
- * <table>
- *   <caption>This member's records against the reported facts</caption>
- *   <tr><th>condition<th>verdict
- *   <tr><td>the other member names a different cluster<td>refuse OTHER_CLUSTER
- *   <tr><td>its removal is known to be committed<td>refuse REPLACED
- *   <tr><td>it is not in the membership, and either used to be a member or was not created to join<td>refuse REPLACED
- *   <tr><td>this member is not formed itself, so it has no records<td>accept
- *   <tr><td>its first start id differs from the one with which it was counted or seen<td>refuse BEGUN_ANEW
- *   <tr><td>the same start was already accepted<td>accept (*)
- *   <tr><td>a start with the same number but a different id was accepted<td>refuse TWIN_START
- *   <tr><td>a start with a higher number was accepted<td>refuse NEWER_START
- *   <tr><td>it was formed before, but now reports that it is not<td>refuse FORMED_BEFORE
- *   <tr><td>it once acknowledged more entries than its log had at this start<td>refuse LOG_OLD
- *   <tr><td>it once reported a higher term than its Raft vote file had at this start<td>refuse VOTE_OLD
- *   <tr><td>an earlier start was accepted<td>accept unless the earlier start still answers (*)
- *   <tr><td>no start of it was seen yet<td>accept (*)
- * </table>
- *
- * <p>(*) If it reports that it is not formed, and this member did not count it:
- *
- * <table>
- *   <caption>Unformed members that were not counted</caption>
- *   <tr><th>role in the membership<th>verdict
- *   <tr><td>listener: an empty log does no harm, because it only has to catch up<td>accept, it joins
- *   <tr><td>never had a role, and was created to join: it must be running before it can be added<td>accept, it joins
- *   <tr><td>voter, and this member has counted others or the other member was created to join<td>refuse BEGUN_ANEW:
- *       it must have run before in order to become a voter
- *   <tr><td>voter, and this member joined after the formation: the other member may be the last one to form<td>not
- *       yet
- *   <tr><td>unknown<td>not yet
- * </table>
- */
+/// Decides whether another member may run. The verdict is a pure function of this member's records and the facts that
+/// the other member reports. The first matching row applies; "it" is the other member. A member is _formed_ once Raft
+/// may run on it. A member is _counted_ if it took part in forming the cluster.
+///
+/// This member's records against the reported facts:
+///
+/// | #  | condition                                                                 | verdict                         |
+/// |----|---------------------------------------------------------------------------|---------------------------------|
+/// | 1  | the other member names a different cluster                                | refuse OTHER_CLUSTER            |
+/// | 2  | its removal is known to be committed                                      | refuse REPLACED                 |
+/// | 3  | it is not in the membership, and either used to be a member or was not    | refuse REPLACED                 |
+/// |    | created to join                                                           |                                 |
+/// | 4  | this member is not formed itself, so it has no records                    | accept                          |
+/// | 5  | its first start id differs from the one with which it was counted or seen | refuse BEGUN_ANEW               |
+/// | 6  | the same start was already accepted                                       | accept (*)                      |
+/// | 7  | a start with the same number but a different id was accepted              | refuse TWIN_START               |
+/// | 8  | a start with a higher number was accepted                                 | refuse NEWER_START              |
+/// | 9  | it was formed before, but now reports that it is not                      | refuse FORMED_BEFORE            |
+/// | 10 | it once acknowledged more entries than its log had at this start          | refuse LOG_OLD                  |
+/// | 11 | it once reported a higher term than its Raft vote file had at this start  | refuse VOTE_OLD                 |
+/// | 12 | an earlier start was accepted                                             | accept unless the earlier start |
+/// |    |                                                                           | still answers (*)               |
+/// | 13 | no start of it was seen yet                                               | accept (*)                      |
+///
+/// (*) If it reports that it is not formed, and this member did not count it:
+///
+/// | # | role in the membership                                               | verdict                             |
+/// |---|----------------------------------------------------------------------|-------------------------------------|
+/// | 1 | listener: an empty log does no harm, because it only has to catch up | accept, it joins                    |
+/// | 2 | never had a role, and was created to join: it must be running before | accept, it joins                    |
+/// |   | it can be added                                                      |                                     |
+/// | 3 | voter, and this member has counted others or the other member was    | refuse BEGUN_ANEW: it must have run |
+/// |   | created to join                                                      | before in order to become a voter   |
+/// | 4 | voter, and this member joined after the formation: the other member  | not yet                             |
+/// |   | may be the last one to form                                          |                                     |
+/// | 5 | unknown                                                              | not yet                             |
 public final class HelloRule {
     private HelloRule() {}
 

@@ -10,28 +10,29 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Discovers a membership change that this member missed. While this member was unreachable, the members that it knows
- * may have been replaced. It might then have no member left to ask, and would refuse calls from the members that it
- * needs. Every member therefore reports its membership to any member whose log lacks that entry. It reports
- * only a membership that no leader can discard, because a report keeps the receiver from standing for election.
- *
- * <table>
- *   <caption>How this member handles a reported membership</caption>
- *   <tr><td>this member's log already reaches the entry<td>ignore it: the log determines the membership
- *   <tr><td>this member is not formed, or has not accepted the caller's greeting (the caller was removed, belongs to a
- *       different cluster, or lost its data)<td>ignore it
- *   <tr><td>this member or the caller is not a voter in the reported membership<td>ignore it
- *   <tr><td>this member and the callers whose latest report has these voters are not a majority of the voters
- *       <td>wait for more reports
- *   <tr><td>otherwise<td>use it until the log has newer information
- * </table>
- *
- * <p>A removed member cannot cause an older membership to be used. The change that removed it is in the logs of a
- * majority of the older membership, and no member reports a membership that its own log has superseded. The older
- * membership therefore cannot reach a majority here. In addition, a reported membership is never used to count Raft
- * votes: candidates and leaders use the membership in their own log (decision 0056).
- */
+/// Discovers a membership change that this member missed. While this member was unreachable, the members that it knows
+/// may have been replaced. It might then have no member left to ask, and would refuse calls from the members that it
+/// needs. Every member therefore reports its membership to any member whose log lacks that entry. It reports only a
+/// membership that no leader can discard, because a report keeps the receiver from standing for election.
+///
+/// How this member handles a reported membership:
+///
+/// | # | condition                                         | action                                       |
+/// |---|---------------------------------------------------|----------------------------------------------|
+/// | 1 | this member's log already reaches the entry       | ignore it: the log determines the membership |
+/// | 2 | this member is not formed, or has not accepted    | ignore it                                    |
+/// |   | the caller's greeting (the caller was removed,    |                                              |
+/// |   | belongs to a different cluster, or lost its data) |                                              |
+/// | 3 | this member or the caller is not a voter in the   | ignore it                                    |
+/// |   | reported membership                               |                                              |
+/// | 4 | this member and the callers whose latest report   | wait for more reports                        |
+/// |   | has these voters are not a majority of the voters |                                              |
+/// | 5 | otherwise                                         | use it until the log has newer information   |
+///
+/// A removed member cannot cause an older membership to be used. The change that removed it is in the logs of a
+/// majority of the older membership, and no member reports a membership that its own log has superseded. The older
+/// membership therefore cannot reach a majority here. In addition, a reported membership is never used to count Raft
+/// votes: candidates and leaders use the membership in their own log (decision 0056).
 public final class MissedGroup {
     private final MemberId self;
     private final Supplier<Optional<LogPosition>> logEnd;

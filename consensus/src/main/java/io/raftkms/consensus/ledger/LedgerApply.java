@@ -18,51 +18,72 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
-/**
- * Applies an entry to the ledger. The result depends only on state and entry.
- *
- * <table>
- *   <caption>Commands</caption>
- *   <tr><th>command<th>state<th>answer<th>change
- *   <tr><td>noop<td>any<td>done<td>none
- *   <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
- *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none, except that a request
- *       above an unconfirmed mark or beyond the jump limit is recorded as evidence of the chain's height, and that
- *       one below the mark's height can lower the trust level to {@link MarkTrust#NEXT_VOTE}
- *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark does not move
- *   <tr><td>guess<td>anything else<td>not taken<td>none
- *   <tr><td>return<td>that exact guess is open<td>returned<td>its bytes are no longer reserved
- *   <tr><td>return<td>anything else<td>nothing to return<td>none
- *   <tr><td>enroll<td>key sealed<td>refused<td>none
- *   <tr><td>enroll<td>key enrolled, equal values<td>already enrolled, with the current mark<td>none
- *   <tr><td>enroll<td>key enrolled, different values<td>refused<td>none
- *   <tr><td>enroll<td>floor whose bytes are for a different chain or position<td>refused<td>none
- *   <tr><td>enroll<td>ledger already has the maximum number of keys<td>refused<td>none
- *   <tr><td>enroll<td>key not enrolled<td>enrolled<td>adds the key with an unconfirmed first mark, paused if
- *       requested; without a state file, the trust level is {@link MarkTrust#WITHOUT_FILE}, and since version 5 that
- *       pause is {@link Pause#RECOVERY}
- *   <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
- *   <tr><td>rotate<td colspan=3>{@link Rotation}
- *   <tr><td>enroll, unseal, rotate<td>the key is also enrolled in its other form, which is not sealed or has a higher
- *       mark; see {@link TwinKeys}<td>refused<td>none
- *   <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
- *   <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
- *   <tr><td>resume<td>any<td>the keys<td>ends the pause and discards earlier evidence about the chain; the mark
- *       becomes unconfirmed if another signer was seen using the key
- *   <tr><td>define<td>the ledger has a version without definitions, or is full<td>refused<td>none
- *   <tr><td>define<td>the ledger already holds these bytes under this name<td>taken<td>none
- *   <tr><td>define<td>the command names the current definition as the one to replace<td>taken<td>the definition
- *   <tr><td>define<td>anything else<td>not taken<td>none
- *   <tr><td>finalize upgrade<td>entries already have that version<td>already upgraded<td>none
- *   <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; if the
- *       upgrade introduces unconfirmed marks, the marks of keys that have signed nothing here become unconfirmed
- *   <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
- * </table>
- *
- * <p>Unconfirmed marks ({@link Doubt}) require an entry of at least version
- * {@link KnownVersions#firstWithUnconfirmedMarks()}. Jumps and confirmations require a ledger of at least version
- * {@link KnownVersions#firstWithConfirmations()}.
- */
+/// Applies an entry to the ledger. The result depends only on state and entry.
+///
+/// | #  | command           | state                              | answer     | change                                |
+/// |----|-------------------|------------------------------------|------------|---------------------------------------|
+/// | 1  | noop              | any                                | done       | none                                  |
+/// | 2  | reserve           | [DoubleSignRule] says reserve      | decided:   | mark and reservation                  |
+/// |    |                   |                                    | reserve    |                                       |
+/// | 3  | reserve           | the rule says anything else        | decided:   | none, except that a request above an  |
+/// |    |                   |                                    | the rule's | unconfirmed mark or beyond the jump   |
+/// |    |                   |                                    | decision   | limit is recorded as evidence of the  |
+/// |    |                   |                                    |            | chain's height, and that one below    |
+/// |    |                   |                                    |            | the mark's height can lower the trust |
+/// |    |                   |                                    |            | level to [MarkTrust#NEXT_VOTE]        |
+/// | 4  | guess             | [DoubleSignRule#allowsGuess]       | guessed    | an open guess; the mark does not move |
+/// | 5  | guess             | anything else                      | not taken  | none                                  |
+/// | 6  | return            | that exact guess is open           | returned   | its bytes are no longer reserved      |
+/// | 7  | return            | anything else                      | nothing to | none                                  |
+/// |    |                   |                                    | return     |                                       |
+/// | 8  | enroll            | key sealed                         | refused    | none                                  |
+/// | 9  | enroll            | key enrolled, equal values         | already    | none                                  |
+/// |    |                   |                                    | enrolled,  |                                       |
+/// |    |                   |                                    | with the   |                                       |
+/// |    |                   |                                    | current    |                                       |
+/// |    |                   |                                    | mark       |                                       |
+/// | 10 | enroll            | key enrolled, different values     | refused    | none                                  |
+/// | 11 | enroll            | floor whose bytes are for a        | refused    | none                                  |
+/// |    |                   | different chain or position        |            |                                       |
+/// | 12 | enroll            | ledger already has the maximum     | refused    | none                                  |
+/// |    |                   | number of keys                     |            |                                       |
+/// | 13 | enroll            | key not enrolled                   | enrolled   | adds the key with an unconfirmed      |
+/// |    |                   |                                    |            | first mark, paused if requested;      |
+/// |    |                   |                                    |            | without a state file, the trust level |
+/// |    |                   |                                    |            | is [MarkTrust#WITHOUT_FILE], and      |
+/// |    |                   |                                    |            | since version 5 that pause is         |
+/// |    |                   |                                    |            | [Pause#RECOVERY]                      |
+/// | 14 | raise, lower,     | see [MarkCommands]                 |            |                                       |
+/// |    | seal, unseal,     |                                    |            |                                       |
+/// |    | confirm, distrust |                                    |            |                                       |
+/// | 15 | rotate            | see [Rotation]                     |            |                                       |
+/// | 16 | enroll, unseal,   | the key is also enrolled in its    | refused    | none                                  |
+/// |    | rotate            | other form, which is not sealed or |            |                                       |
+/// |    |                   | has a higher mark; see [TwinKeys]  |            |                                       |
+/// | 17 | pause, resume     | selection contains no key          | refused    | none                                  |
+/// | 18 | pause             | any                                | the keys   | the stricter of this pause and the    |
+/// |    |                   |                                    |            | existing one                          |
+/// | 19 | resume            | any                                | the keys   | ends the pause and discards earlier   |
+/// |    |                   |                                    |            | evidence about the chain; the mark    |
+/// |    |                   |                                    |            | becomes unconfirmed if another signer |
+/// |    |                   |                                    |            | was seen using the key                |
+/// | 20 | define            | the ledger has a version without   | refused    | none                                  |
+/// |    |                   | definitions, or is full            |            |                                       |
+/// | 21 | define            | the ledger already holds these     | taken      | none                                  |
+/// |    |                   | bytes under this name              |            |                                       |
+/// | 22 | define            | the command names the current      | taken      | the definition                        |
+/// |    |                   | definition as the one to replace   |            |                                       |
+/// | 23 | define            | anything else                      | not taken  | none                                  |
+/// | 24 | finalize upgrade  | entries already have that version  | already    | none                                  |
+/// |    |                   |                                    | upgraded   |                                       |
+/// | 25 | finalize upgrade  | entries have an earlier version    | upgraded   | version of new entries; if the        |
+/// |    |                   |                                    |            | upgrade introduces unconfirmed marks, |
+/// |    |                   |                                    |            | the marks of keys that have signed    |
+/// |    |                   |                                    |            | nothing here become unconfirmed       |
+/// | 26 | finalize upgrade  | entries have a later version       | refused    | none                                  |
+///
+/// Unconfirmed marks ([Doubt]) require an entry of at least version [KnownVersions#firstWithUnconfirmedMarks()]. Jumps
+/// and confirmations require a ledger of at least version [KnownVersions#firstWithConfirmations()].
 final class LedgerApply {
     private LedgerApply() {}
 

@@ -14,59 +14,72 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import java.util.Optional;
 
-/**
- * Applies the operator commands that change the mark of an enrolled key. The first matching row applies. Every command
- * is refused if the key is not enrolled, or if it has a floor with sign bytes that are for a different position or
- * chain.
- *
- * <table>
- *   <caption>Commands</caption>
- *   <tr><th>command<th>state<th>answer<th>change
- *   <tr><td>raise<td>sealed<td>refused<td>none
- *   <tr><td>raise with {@code chainWaits}<td>taken over without a state file<td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without a state file, and the late file may be this cluster's own export
- *       from an earlier seal<td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without a state file, and the late file is far below the mark
- *       <td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without a state file<td>raised<td>the higher of mark and floor,
- *       unconfirmed as after any raise; since version 5, a file at the mark of a key without reservations adds its bytes
- *   <tr><td>raise<td>mark already at the floor, with the same bytes or none given<td>already raised<td>none,
- *       except that {@code chainWaits} gives an unconfirmed mark {@link MarkTrust#WAITING_CHAIN}
- *   <tr><td>raise<td>mark at or above the floor<td>refused<td>none
- *   <tr><td>raise<td>different bytes reserved at the floor<td>refused: conflict<td>none
- *   <tr><td>raise<td>mark below the floor<td>raised<td>new mark, unconfirmed; reservations are kept
- *   <tr><td>lower<td>sealed, or not paused at every height<td>refused<td>none
- *   <tr><td>lower<td>last lowering already set the mark to the target<td>already lowered<td>none
- *   <tr><td>lower<td>target not below the mark<td>refused<td>none
- *   <tr><td>lower<td>target below a lifted seal, before version 5 or without the option to forget the reservations
- *       <td>refused<td>none
- *   <tr><td>lower<td>target below a lifted seal<td>lowered<td>mark and seal; reservations are forgotten; the mark is
- *       unconfirmed with {@link MarkTrust#WAITING_CHAIN}
- *   <tr><td>lower<td>target below the range that the reservations cover, without the option to forget them
- *       <td>refused<td>none
- *   <tr><td>lower<td>otherwise<td>lowered<td>mark; reservations stay binding, or are forgotten
- *   <tr><td>seal<td>sealed<td>already sealed<td>none
- *   <tr><td>seal<td>any<td>sealed<td>seal; the mark is raised to the highest reservation
- *   <tr><td>unseal<td>not sealed<td>refused<td>none
- *   <tr><td>unseal without a file<td>sealed<td>unsealed<td>the higher of seal and floor,
- *       {@link MarkTrust#WITHOUT_FILE}; earlier reservations are dropped
- *   <tr><td>unseal<td>floor above the seal<td>unsealed<td>new mark, unconfirmed; earlier reservations are dropped
- *   <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted;
- *       the mark is unconfirmed
- *   <tr><td>unseal<td>anything else<td>refused<td>none
- *   <tr><td>confirm<td>sealed, paused for that height, or no unconfirmed mark or jump has the quoted index
- *       <td>refused<td>none
- *   <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and is raised to the end of that height
- *       if it is lower
- *   <tr><td>distrust<td>any, even sealed<td>done<td>the mark becomes unconfirmed, and nothing above it is signed
- *       until it is confirmed
- * </table>
- *
- * <p>Only four commands end {@link MarkTrust#WITHOUT_FILE}: confirm, raise with a late file, unseal with a file above
- * the seal, and lower past a seal.
- * A late file is the state file that was missing when the key was taken over. Unconfirmed marks
- * ({@link Doubt}) require an entry of at least version {@link KnownVersions#firstWithUnconfirmedMarks()}.
- */
+/// Applies the operator commands that change the mark of an enrolled key. The first matching row applies. Every command
+/// is refused if the key is not enrolled, or if it has a floor with sign bytes that are for a different position or
+/// chain.
+///
+/// | #  | command      | state                                 | answer    | change                                  |
+/// |----|--------------|---------------------------------------|-----------|-----------------------------------------|
+/// | 1  | raise        | sealed                                | refused   | none                                    |
+/// | 2  | raise with   | taken over without a state file       | refused   | none                                    |
+/// |    | `chainWaits` |                                       |           |                                         |
+/// | 3  | raise, late  | taken over without a state file, and  | refused   | none                                    |
+/// |    | file         | the late file may be this cluster's   |           |                                         |
+/// |    |              | own export from an earlier seal       |           |                                         |
+/// | 4  | raise, late  | taken over without a state file, and  | refused   | none                                    |
+/// |    | file         | the late file is far below the mark   |           |                                         |
+/// | 5  | raise, late  | taken over without a state file       | raised    | the higher of mark and floor,           |
+/// |    | file         |                                       |           | unconfirmed as after any raise; since   |
+/// |    |              |                                       |           | version 5, a file at the mark of a key  |
+/// |    |              |                                       |           | without reservations adds its bytes     |
+/// | 6  | raise        | mark already at the floor, with the   | already   | none, except that `chainWaits` gives an |
+/// |    |              | same bytes or none given              | raised    | unconfirmed mark                        |
+/// |    |              |                                       |           | [MarkTrust#WAITING_CHAIN]               |
+/// | 7  | raise        | mark at or above the floor            | refused   | none                                    |
+/// | 8  | raise        | different bytes reserved at the floor | refused:  | none                                    |
+/// |    |              |                                       | conflict  |                                         |
+/// | 9  | raise        | mark below the floor                  | raised    | new mark, unconfirmed; reservations are |
+/// |    |              |                                       |           | kept                                    |
+/// | 10 | lower        | sealed, or not paused at every height | refused   | none                                    |
+/// | 11 | lower        | last lowering already set the mark to | already   | none                                    |
+/// |    |              | the target                            | lowered   |                                         |
+/// | 12 | lower        | target not below the mark             | refused   | none                                    |
+/// | 13 | lower        | target below a lifted seal, before    | refused   | none                                    |
+/// |    |              | version 5 or without the option to    |           |                                         |
+/// |    |              | forget the reservations               |           |                                         |
+/// | 14 | lower        | target below a lifted seal            | lowered   | mark and seal; reservations are         |
+/// |    |              |                                       |           | forgotten; the mark is unconfirmed with |
+/// |    |              |                                       |           | [MarkTrust#WAITING_CHAIN]               |
+/// | 15 | lower        | target below the range that the       | refused   | none                                    |
+/// |    |              | reservations cover, without the       |           |                                         |
+/// |    |              | option to forget them                 |           |                                         |
+/// | 16 | lower        | otherwise                             | lowered   | mark; reservations stay binding, or are |
+/// |    |              |                                       |           | forgotten                               |
+/// | 17 | seal         | sealed                                | already   | none                                    |
+/// |    |              |                                       | sealed    |                                         |
+/// | 18 | seal         | any                                   | sealed    | seal; the mark is raised to the highest |
+/// |    |              |                                       |           | reservation                             |
+/// | 19 | unseal       | not sealed                            | refused   | none                                    |
+/// | 20 | unseal       | sealed                                | unsealed  | the higher of seal and floor,           |
+/// |    | without a    |                                       |           | [MarkTrust#WITHOUT_FILE]; earlier       |
+/// |    | file         |                                       |           | reservations are dropped                |
+/// | 21 | unseal       | floor above the seal                  | unsealed  | new mark, unconfirmed; earlier          |
+/// |    |              |                                       |           | reservations are dropped                |
+/// | 22 | unseal       | floor at the seal, never used         | unsealed  | seal lifted; the mark is unconfirmed    |
+/// |    |              | elsewhere, no conflicting bytes       |           |                                         |
+/// | 23 | unseal       | anything else                         | refused   | none                                    |
+/// | 24 | confirm      | sealed, paused for that height, or no | refused   | none                                    |
+/// |    |              | unconfirmed mark or jump has the      |           |                                         |
+/// |    |              | quoted index                          |           |                                         |
+/// | 25 | confirm      | otherwise                             | confirmed | the mark is confirmed, and is raised to |
+/// |    |              |                                       |           | the end of that height if it is lower   |
+/// | 26 | distrust     | any, even sealed                      | done      | the mark becomes unconfirmed, and       |
+/// |    |              |                                       |           | nothing above it is signed until it is  |
+/// |    |              |                                       |           | confirmed                               |
+///
+/// Only four commands end [MarkTrust#WITHOUT_FILE]: confirm, raise with a late file, unseal with a file above the seal,
+/// and lower past a seal. A late file is the state file that was missing when the key was taken over. Unconfirmed marks
+/// ([Doubt]) require an entry of at least version [KnownVersions#firstWithUnconfirmedMarks()].
 final class MarkCommands {
 
     private MarkCommands() {}

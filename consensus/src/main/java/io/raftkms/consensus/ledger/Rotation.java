@@ -7,25 +7,28 @@ import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
 
-/**
- * Applies {@link Command.Rotate}. The first matching row applies.
- *
- * <table>
- *   <caption>A rotation from an old to a new key</caption>
- *   <tr><th>state<th>answer<th>change
- *   <tr><td>the ledger has a version without rotations<td>refused<td>none
- *   <tr><td>the new key is sealed, or the old key is not enrolled<td>refused<td>none
- *   <tr><td>the old key is sealed, and the new key is enrolled<td>already rotated<td>none
- *   <tr><td>the old key is sealed<td>refused: another signer has taken over the validator<td>none
- *   <tr><td>the new key is enrolled<td>rotated<td>the old key is sealed; the new key keeps its own state
- *   <tr><td>the ledger is full<td>refused<td>none
- *   <tr><td>otherwise<td>rotated<td>the old key is sealed; the new key is enrolled at the old key's mark, and
- *       inherits its pause
- * </table>
- *
- * <p>The new key's mark is confirmed only if the old key's mark is confirmed. An unconfirmed mark can mean that this
- * ledger is an old copy, and the lost original may have rotated and signed with the new key.
- */
+/// Applies [Command.Rotate]. The first matching row applies.
+///
+/// A rotation from an old to a new key:
+///
+/// | # | state                       | answer             | change                                                    |
+/// |---|-----------------------------|--------------------|-----------------------------------------------------------|
+/// | 1 | the ledger has a version    | refused            | none                                                      |
+/// |   | without rotations           |                    |                                                           |
+/// | 2 | the new key is sealed, or   | refused            | none                                                      |
+/// |   | the old key is not enrolled |                    |                                                           |
+/// | 3 | the old key is sealed, and  | already rotated    | none                                                      |
+/// |   | the new key is enrolled     |                    |                                                           |
+/// | 4 | the old key is sealed       | refused: another   | none                                                      |
+/// |   |                             | signer has taken   |                                                           |
+/// |   |                             | over the validator |                                                           |
+/// | 5 | the new key is enrolled     | rotated            | the old key is sealed; the new key keeps its own state    |
+/// | 6 | the ledger is full          | refused            | none                                                      |
+/// | 7 | otherwise                   | rotated            | the old key is sealed; the new key is enrolled at the old |
+/// |   |                             |                    | key's mark, and inherits its pause                        |
+///
+/// The new key's mark is confirmed only if the old key's mark is confirmed. An unconfirmed mark can mean that this
+/// ledger is an old copy, and the lost original may have rotated and signed with the new key.
 final class Rotation {
     private Rotation() {}
 

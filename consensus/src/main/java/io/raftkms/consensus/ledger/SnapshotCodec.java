@@ -5,24 +5,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * The file format of snapshots; numbers are big-endian:
- *
- * <table>
- *   <caption>Layout</caption>
- *   <tr><th>offset<th>bytes<th>content
- *   <tr><td>0<td>8<td>magic {@code RAFTKMSL}
- *   <tr><td>8<td>4<td>format version
- *   <tr><td>12<td>8<td>term of the last entry included
- *   <tr><td>20<td>8<td>index of the last entry included
- *   <tr><td>28<td>4<td>length n of the state
- *   <tr><td>32<td>n<td>state, in the encoding that its hash covers
- *   <tr><td>32 + n<td>32<td>SHA-256 of all bytes before it
- * </table>
- *
- * <p>A snapshot has exactly one encoding. Every version begins with magic and version; the rest may differ between
- * versions.
- */
+/// The file format of snapshots; numbers are big-endian:
+///
+/// | offset | bytes | content                                     |
+/// |--------|-------|---------------------------------------------|
+/// | 0      | 8     | magic `RAFTKMSL`                            |
+/// | 8      | 4     | format version                              |
+/// | 12     | 8     | term of the last entry included             |
+/// | 20     | 8     | index of the last entry included            |
+/// | 28     | 4     | length n of the state                       |
+/// | 32     | n     | state, in the encoding that its hash covers |
+/// | 32 + n | 32    | SHA-256 of all bytes before it              |
+///
+/// A snapshot has exactly one encoding. Every version begins with magic and version; the rest may differ between
+/// versions.
 public final class SnapshotCodec {
     /** The version of the format that is written and read. */
     public static final int FORMAT_VERSION = 1;

@@ -5,42 +5,40 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
 
-/**
- * Decides whether a vote or proposal may be signed. The decision is a pure function of the key's state and the request.
- * The first matching row applies. A position is a height, round and step; the mark is the key's high-water mark.
- *
- * <table>
- *   <caption>The rule</caption>
- *   <tr><th>#<th>condition<th>decision
- *   <tr><td>1<td>key not enrolled on the chain<td>refuse: not enrolled
- *   <tr><td>2<td>key sealed<td>refuse: sealed
- *   <tr><td>3<td>key paused for the request's height, even if the same bytes were signed before<td>refuse: paused
- *   <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and position (before version 4, only
- *       upstream CometBFT's format is accepted)<td>refuse: malformed
- *   <tr><td><td>If the position has an open {@link Guess}, rows 5 and 6 reserve the guessed bytes instead of reusing
- *       them, subject to rows 11 and 12. Row 7 then refuses with the reason "guessed"<td>
- *   <tr><td>5<td>position is reserved, same bytes<td>reuse
- *   <tr><td>6<td>position is reserved, and the vote differs only in its timestamp<td>reuse, with the stored
- *       timestamp
- *   <tr><td>7<td>position is reserved, anything else<td>refuse: conflict
- *   <tr><td>8<td>height below the mark's height<td>refuse: height regression
- *   <tr><td>9<td>same height as the mark, lower round<td>refuse: round regression
- *   <tr><td>10<td>same height and round as the mark, same or lower step<td>refuse: step regression
- *   <tr><td><td>If there are open guesses, rows 8 to 10 compare with the position of the highest guess instead of the
- *       mark<td>
- *   <tr><td>11<td>above a mark that the chain has not confirmed yet (since version 3)<td>reserve if {@link Doubt}
- *       allows it; otherwise refuse: unconfirmed
- *   <tr><td>12<td>more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing was signed yet on a new
- *       chain, more than {@value #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit,
- *       until the chain has confirmed the {@link Jump} (since version 4)
- *   <tr><td>13<td>above the mark<td>reserve
- * </table>
- *
- * <p>Rows 5 to 7 come before the comparison with the mark, because a lowered mark can have reservations above it, and
- * those reservations are still binding. A proposal that differs only in its timestamp is a conflict (row 7): validator
- * nodes ignore the timestamp of a returned proposal, so the old signature would not verify. No row compares the bytes
- * of different steps: it is legal to prevote for block A and then precommit block B in the same round.
- */
+/// Decides whether a vote or proposal may be signed. The decision is a pure function of the key's state and the
+/// request. The first matching row applies. A position is a height, round and step; the mark is the key's high-water
+/// mark.
+///
+/// | #  | condition                                                               | decision                          |
+/// |----|-------------------------------------------------------------------------|-----------------------------------|
+/// | 1  | key not enrolled on the chain                                           | refuse: not enrolled              |
+/// | 2  | key sealed                                                              | refuse: sealed                    |
+/// | 3  | key paused for the request's height, even if the same bytes were signed | refuse: paused                    |
+/// |    | before                                                                  |                                   |
+/// | 4  | bytes are not the canonical vote or proposal of that chain and position | refuse: malformed                 |
+/// |    | (before version 4, only upstream CometBFT's format is accepted)         |                                   |
+/// | 5  | position is reserved, same bytes                                        | reuse                             |
+/// | 6  | position is reserved, and the vote differs only in its timestamp        | reuse, with the stored timestamp  |
+/// | 7  | position is reserved, anything else                                     | refuse: conflict                  |
+/// | 8  | height below the mark's height                                          | refuse: height regression         |
+/// | 9  | same height as the mark, lower round                                    | refuse: round regression          |
+/// | 10 | same height and round as the mark, same or lower step                   | refuse: step regression           |
+/// | 11 | above a mark that the chain has not confirmed yet (since version 3)     | reserve if [Doubt] allows it;     |
+/// |    |                                                                         | otherwise refuse: unconfirmed     |
+/// | 12 | more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing   | refuse: beyond the jump limit,    |
+/// |    | was signed yet on a new chain, more than {@value #NEW_CHAIN_JUMP_LIMIT} | until the chain has confirmed the |
+/// |    | above its initial height                                                | [Jump] (since version 4)          |
+/// | 13 | above the mark                                                          | reserve                           |
+///
+/// If the position has an open [Guess], rows 5 and 6 reserve the guessed bytes instead of reusing them, subject to rows
+/// 11 and 12. Row 7 then refuses with the reason "guessed".
+///
+/// If there are open guesses, rows 8 to 10 compare with the position of the highest guess instead of the mark.
+///
+/// Rows 5 to 7 come before the comparison with the mark, because a lowered mark can have reservations above it, and
+/// those reservations are still binding. A proposal that differs only in its timestamp is a conflict (row 7): validator
+/// nodes ignore the timestamp of a returned proposal, so the old signature would not verify. No row compares the bytes
+/// of different steps: it is legal to prevote for block A and then precommit block B in the same round.
 public final class DoubleSignRule {
     /**
      * The maximum distance of a request above the mark, in heights. A larger jump indicates the wrong chain, an attack,

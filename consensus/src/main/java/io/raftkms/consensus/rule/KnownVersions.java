@@ -3,25 +3,23 @@ package io.raftkms.consensus.rule;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 
-/**
- * The versions of log entries that this build can read and decide. Tests simulate a different build by replacing only
- * this class. The versions must therefore not be constants, because the compiler would inline constants into other
- * classes.
- *
- * <table>
- *   <caption>Versions</caption>
- *   <tr><th>version<th>{@link DoubleSignRule}<th>kinds of commands<th>types of keys
- *   <tr><td>1<td>no unconfirmed marks<td>all that are not listed below<td>Ed25519, secp256k1
- *   <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
- *   <tr><td>3<td>marks from an operator or a file are unconfirmed ({@link Doubt}); open {@link Guess}es<td>also
- *       guess, return<td>as version 2
- *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks;
- *       a raise to a reserved position is decided like any other raise
- *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
- *   <tr><td>5<td>a lowering that forgets the reservations passes a lifted {@link Seal}; {@link Pause#RECOVERY};
- *       {@link MarkTrust#NEXT_VOTE}<td>as version 4<td>as version 4
- * </table>
- */
+/// The versions of log entries that this build can read and decide. Tests simulate a different build by replacing only
+/// this class. The versions must therefore not be constants, because the compiler would inline constants into other
+/// classes.
+///
+/// | version | [DoubleSignRule]                         | kinds of commands             | types of keys             |
+/// |---------|------------------------------------------|-------------------------------|---------------------------|
+/// | 1       | no unconfirmed marks                     | all that are not listed below | Ed25519, secp256k1        |
+/// | 2       | as version 1                             | as version 1                  | also BLS12-381, ML-DSA-65 |
+/// | 3       | marks from an operator or a file are     | also guess, return            | as version 2              |
+/// |         | unconfirmed ([Doubt]); open [Guess]es    |                               |                           |
+/// | 4       | the chain can confirm a [Jump];          | also confirm, distrust,       | also both forms of        |
+/// |         | [MarkTrust#WITHOUT_FILE]; the sign bytes | define, rotate                | secp256k1eth              |
+/// |         | of forks; a raise to a reserved position |                               |                           |
+/// |         | is decided like any other raise          |                               |                           |
+/// | 5       | a lowering that forgets the reservations | as version 4                  | as version 4              |
+/// |         | passes a lifted [Seal];                  |                               |                           |
+/// |         | [Pause#RECOVERY]; [MarkTrust#NEXT_VOTE]  |                               |                           |
 public final class KnownVersions {
     private KnownVersions() {}
 

@@ -18,33 +18,32 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The end of a log whose last write was interrupted by a power loss. Ratis writes a batch of records over zeros, and
- * acknowledges them after the fsync. Until then, the 512-byte sectors reach the disk in any order. If a sector is
- * missing, that fsync never returned, so neither its record nor a later one was acknowledged.
- *
- * <table>
- *   <caption>The first unreadable record and all after it are dropped only if every row holds</caption>
- *   <tr><td>place<td>the record is in the last segment, which is open and has an intact header
- *   <tr><td>hole<td>one of its sectors is missing, or has only zeros apart from earlier records
- *   <tr><td>before the hole<td>its length, index and checksum are right, as far as they are there
- *   <tr><td>after the hole<td>each sector has only zeros, or is filled from its start: no stray bytes
- *   <tr><td>own files<td>run.json, the watermark, the snapshot and an applied membership name only earlier entries
- *   <tr><td>other members<td>the hello accepts the log without these records
- * </table>
- *
- * <p>The second row is etcd's rule ({@code isTornEntry}). Without the third, a flipped bit in a length could stretch a
- * record into the zeros after the log.
- *
- * <p>The remaining risk is a disk that zeroes a sector after its fsync, or damages a record whose own content fills a
- * sector with zeros. Only the last two rows tell that from a torn write, and a power loss can take about the last second
- * of their evidence. An acknowledged entry is then lost unnoticed, as it is if a disk loses whole records. That can end
- * in a double signature, if the next leader lacks the entry too.
- *
- * @param offset where the first unreadable record begins, in bytes
- * @param index the entry that belongs there
- * @param fault the code of the refusal if the entry turns out to have been durable
- */
+/// The end of a log whose last write was interrupted by a power loss. Ratis writes a batch of records over zeros, and
+/// acknowledges them after the fsync. Until then, the 512-byte sectors reach the disk in any order. If a sector is
+/// missing, that fsync never returned, so neither its record nor a later one was acknowledged.
+///
+/// The first unreadable record and all after it are dropped only if every row holds:
+///
+/// | check           | condition                                                                                 |
+/// |-----------------|-------------------------------------------------------------------------------------------|
+/// | place           | the record is in the last segment, which is open and has an intact header                 |
+/// | hole            | one of its sectors is missing, or has only zeros apart from earlier records               |
+/// | before the hole | its length, index and checksum are right, as far as they are there                        |
+/// | after the hole  | each sector has only zeros, or is filled from its start: no stray bytes                   |
+/// | own files       | run.json, the watermark, the snapshot and an applied membership name only earlier entries |
+/// | other members   | the hello accepts the log without these records                                           |
+///
+/// The second row is etcd's rule (`isTornEntry`). Without the third, a flipped bit in a length could stretch a record
+/// into the zeros after the log.
+///
+/// The remaining risk is a disk that zeroes a sector after its fsync, or damages a record whose own content fills a
+/// sector with zeros. Only the last two rows tell that from a torn write, and a power loss can take about the last
+/// second of their evidence. An acknowledged entry is then lost unnoticed, as it is if a disk loses whole records. That
+/// can end in a double signature, if the next leader lacks the entry too.
+///
+/// @param offset where the first unreadable record begins, in bytes
+/// @param index the entry that belongs there
+/// @param fault the code of the refusal if the entry turns out to have been durable
 @NullMarked
 public record TornTail(Path file, long offset, long index, MessageCode fault) {
     private static final Logger LOG = LoggerFactory.getLogger(TornTail.class);

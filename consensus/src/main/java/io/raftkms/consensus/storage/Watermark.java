@@ -24,43 +24,42 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The second safeguard against double signing. Stores, for each key, the highest mark that this member has applied. The
- * file is separate from Raft's files, so wiped, swapped or restored Raft data cannot make the member double-sign. It
- * does not protect against power failure; Raft does that.
- *
- * <table>
- *   <caption>Effect of an applied mark; the first matching row applies</caption>
- *   <tr><td>its entry cannot belong to the same log as the recorded entry: same index but a different term or mark;
- *       lower index but higher term; higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION}
- *       terminates the process</td></tr>
- *   <tr><td>its entry is at or below the recorded entry</td><td>nothing: a replay</td></tr>
- *   <tr><td>ENROL of a key that has a record</td><td>{@link MessageCode#WATERMARK_REGRESSION}: the ledger lost the
- *       key</td></tr>
- *   <tr><td>RESERVE at or below the recorded position</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the
- *       process</td></tr>
- *   <tr><td>ENROL of a new key, RESERVE above, SET anywhere</td><td>written</td></tr>
- * </table>
- *
- * <table>
- *   <caption>Effect of a mark restored from a snapshot</caption>
- *   <tr><td>the last entry of the snapshot cannot belong to the same log as the recorded entry, as
- *       above</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the process</td></tr>
- *   <tr><td>the snapshot ends at or below the recorded entry</td><td>nothing: the log contains the rest</td></tr>
- *   <tr><td>above the recorded position, or the key is new</td><td>written</td></tr>
- *   <tr><td>equal or below, and lowered by a command after the recorded entry</td><td>written: this member has not
- *       applied the lowering; if the lowering forgot reservations, the same position may have different sign bytes
- *       now</td></tr>
- *   <tr><td>equal, with different sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the
- *       process</td></tr>
- *   <tr><td>equal</td><td>nothing</td></tr>
- *   <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the process</td></tr>
- * </table>
- *
- * <p>The applying thread calls {@link #advance} and {@link #restore} in log order, before the answer is released. They
- * write without an fsync. Every failure terminates the process through {@link FailStop}; if that returns (in tests),
- * they throw {@link IllegalStateException}.
- */
+/// The second safeguard against double signing. Stores, for each key, the highest mark that this member has applied.
+/// The file is separate from Raft's files, so wiped, swapped or restored Raft data cannot make the member double-sign.
+/// It does not protect against power failure; Raft does that.
+///
+/// Effect of an applied mark; the first matching row applies:
+///
+/// | # | mark                                        | effect                                                      |
+/// |---|---------------------------------------------|-------------------------------------------------------------|
+/// | 1 | its entry cannot belong to the same log as  | [MessageCode#WATERMARK_REGRESSION] terminates the process   |
+/// |   | the recorded entry: same index but a        |                                                             |
+/// |   | different term or mark; lower index but     |                                                             |
+/// |   | higher term; higher index but lower term    |                                                             |
+/// | 2 | its entry is at or below the recorded entry | nothing: a replay                                           |
+/// | 3 | ENROL of a key that has a record            | [MessageCode#WATERMARK_REGRESSION]: the ledger lost the key |
+/// | 4 | RESERVE at or below the recorded position   | [MessageCode#WATERMARK_REGRESSION] terminates the process   |
+/// | 5 | ENROL of a new key, RESERVE above, SET      | written                                                     |
+/// |   | anywhere                                    |                                                             |
+///
+/// Effect of a mark restored from a snapshot:
+///
+/// | # | mark                                             | effect                                                    |
+/// |---|--------------------------------------------------|-----------------------------------------------------------|
+/// | 1 | the last entry of the snapshot cannot belong to  | [MessageCode#WATERMARK_REGRESSION] terminates the process |
+/// |   | the same log as the recorded entry, as above     |                                                           |
+/// | 2 | the snapshot ends at or below the recorded entry | nothing: the log contains the rest                        |
+/// | 3 | above the recorded position, or the key is new   | written                                                   |
+/// | 4 | equal or below, and lowered by a command after   | written: this member has not applied the lowering; if the |
+/// |   | the recorded entry                               | lowering forgot reservations, the same position may have  |
+/// |   |                                                  | different sign bytes now                                  |
+/// | 5 | equal, with different sign bytes                 | [MessageCode#WATERMARK_REGRESSION] terminates the process |
+/// | 6 | equal                                            | nothing                                                   |
+/// | 7 | below, otherwise                                 | [MessageCode#WATERMARK_REGRESSION] terminates the process |
+///
+/// The applying thread calls [#advance] and [#restore] in log order, before the answer is released. They write without
+/// an fsync. Every failure terminates the process through [FailStop]; if that returns (in tests), they throw
+/// [IllegalStateException].
 public final class Watermark implements AutoCloseable {
     private final WatermarkFile file;
     private final FailStop failStop;

@@ -18,25 +18,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Decides whether one read of a chain confirms a key's mark or jump. A pure function.
- *
- * <table>
- * <caption>The first row that matches decides</caption>
- * <tr><td>the key is sealed<td>wait
- * <tr><td>{@link SecondSignerRule} finds a second signer<td>alarm, pause
- * <tr><td>it finds a vote above the mark<td>raise the mark, which begins a new attempt
- * <tr><td>a foreign vote may have been made during the attempt<td>wait
- * <tr><td>the attempt began before the mark last became unconfirmed<td>wait
- * <tr><td>the node asks for a jump far above the newest block<td>wait
- * <tr><td>the block does not {@linkplain RpcEvidence#isCompletedBy complete the evidence}<td>wait
- * <tr><td>the key is paused at that block<td>wait
- * <tr><td>otherwise<td>confirm
- * </table>
- *
- * <p>A vote without a time was made between its block and the newest block. The alarm takes the earlier time, and the wait
- * takes the later time.
- */
+/// Decides whether one read of a chain confirms a key's mark or jump. A pure function.
+///
+/// The first row that matches decides:
+///
+/// | # | condition                                                 | outcome                                    |
+/// |---|-----------------------------------------------------------|--------------------------------------------|
+/// | 1 | the key is sealed                                         | wait                                       |
+/// | 2 | [SecondSignerRule] finds a second signer                  | alarm, pause                               |
+/// | 3 | it finds a vote above the mark                            | raise the mark, which begins a new attempt |
+/// | 4 | a foreign vote may have been made during the attempt      | wait                                       |
+/// | 5 | the attempt began before the mark last became unconfirmed | wait                                       |
+/// | 6 | the node asks for a jump far above the newest block       | wait                                       |
+/// | 7 | the block does not                                        | wait                                       |
+/// |   | [complete the evidence][RpcEvidence#isCompletedBy]        |                                            |
+/// | 8 | the key is paused at that block                           | wait                                       |
+/// | 9 | otherwise                                                 | confirm                                    |
+///
+/// A vote without a time was made between its block and the newest block. The alarm takes the earlier time, and the
+/// wait takes the later time.
 public final class ConfirmationRule {
     /** No node that follows a chain is this many blocks ahead of another one. */
     private static final long FAR_ABOVE = DoubleSignRule.JUMP_LIMIT / 10;

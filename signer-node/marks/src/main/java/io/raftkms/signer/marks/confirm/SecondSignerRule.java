@@ -6,24 +6,22 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Decides whether a vote on the chain shows that another signer has used the key. A pure function.
- *
- * <table>
- * <caption>The first row that matches decides</caption>
- * <tr><th>vote<th>finding
- * <tr><td>this cluster signed it<td>nothing
- * <tr><td>foreign, more than two blocks after the watch began, and dated after it began<td>second signer
- * <tr><td>the mark was lowered, so the vote may be the cluster's own from the abandoned chain<td>nothing
- * <tr><td>foreign, more than two blocks after the watch began, and at or above a height that the cluster has signed
- *     during the watch<td>second signer
- * <tr><td>above the mark<td>above the mark
- * <tr><td>anything else<td>nothing
- * </table>
- *
- * <p>A vote that is {@linkplain SeenVote#onlyClaimed only claimed} is unproven unless the RPC node is trusted. Otherwise any
- * RPC node could stop a key that is in use.
- */
+/// Decides whether a vote on the chain shows that another signer has used the key. A pure function.
+///
+/// The first row that matches decides:
+///
+/// | # | vote                                                                                | finding        |
+/// |---|-------------------------------------------------------------------------------------|----------------|
+/// | 1 | this cluster signed it                                                              | nothing        |
+/// | 2 | foreign, more than two blocks after the watch began, and dated after it began       | second signer  |
+/// | 3 | the mark was lowered, so the vote may be the cluster's own from the abandoned chain | nothing        |
+/// | 4 | foreign, more than two blocks after the watch began, and at or above a height that  | second signer  |
+/// |   | the cluster has signed during the watch                                             |                |
+/// | 5 | above the mark                                                                      | above the mark |
+/// | 6 | anything else                                                                       | nothing        |
+///
+/// A vote that is [only claimed][SeenVote#onlyClaimed] is unproven unless the RPC node is trusted. Otherwise any RPC
+/// node could stop a key that is in use.
 public final class SecondSignerRule {
     private SecondSignerRule() {}
 

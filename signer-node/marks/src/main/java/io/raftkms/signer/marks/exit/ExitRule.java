@@ -21,35 +21,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Decides whether a key may leave, and which state the next signer gets. That state is the highest of the cluster's
- * position and the given files. A state file cannot say that it may be too low, so there is none unless it is complete.
- *
- * <table>
- * <caption>Whether the state is complete; the first row that matches</caption>
- * <tr><td>the operator vouches for it<td>yes
- * <tr><td>a second signer has used the key<td>with a signer's file, and by the rows below
- * <tr><td>the mark is from a copy of the home, and is unconfirmed or a signer will follow<td>no: the copy may lack votes
- * <tr><td>the mark is confirmed<td>yes
- * <tr><td>the mark was recovered from a lost cluster<td>no: no file has that cluster's last votes
- * <tr><td>the mark is the enrolled one, and is only exported again<td>yes
- * <tr><td>the ledger may lack its own votes, as after a restore<td>with a file that is newer than the ledger
- * <tr><td>the key was taken over without a state file<td>with a file that ends near the mark or above it
- * <tr><td>any other unconfirmed mark<td>with the last signer's file
- * </table>
- *
- * <table>
- * <caption>The plan; the first row that matches</caption>
- * <tr><td>the home is a copy, and the ledger does not know that yet<td>refuse
- * <tr><td>the state is complete<td>seal
- * <tr><td>files were given, or a file is needed<td>refuse
- * <tr><td>a signer may follow, and its own file may lack votes of the cluster<td>refuse
- * <tr><td>otherwise<td>seal, without a state
- * </table>
- *
- * @param need as in {@link ExitRequest}
- * @param given the states in the files of other signers
- */
+/// Decides whether a key may leave, and which state the next signer gets. That state is the highest of the cluster's
+/// position and the given files. A state file cannot say that it may be too low, so there is none unless it is
+/// complete.
+///
+/// Whether the state is complete; the first row that matches:
+///
+/// | # | condition                                                | complete                                        |
+/// |---|----------------------------------------------------------|-------------------------------------------------|
+/// | 1 | the operator vouches for it                              | yes                                             |
+/// | 2 | a second signer has used the key                         | with a signer's file, and by the rows below     |
+/// | 3 | the mark is from a copy of the home, and is unconfirmed  | no: the copy may lack votes                     |
+/// |   | or a signer will follow                                  |                                                 |
+/// | 4 | the mark is confirmed                                    | yes                                             |
+/// | 5 | the mark was recovered from a lost cluster               | no: no file has that cluster's last votes       |
+/// | 6 | the mark is the enrolled one, and is only exported again | yes                                             |
+/// | 7 | the ledger may lack its own votes, as after a restore    | with a file that is newer than the ledger       |
+/// | 8 | the key was taken over without a state file              | with a file that ends near the mark or above it |
+/// | 9 | any other unconfirmed mark                               | with the last signer's file                     |
+///
+/// The plan; the first row that matches:
+///
+/// | condition                                                           | plan                  |
+/// |---------------------------------------------------------------------|-----------------------|
+/// | the home is a copy, and the ledger does not know that yet           | refuse                |
+/// | the state is complete                                               | seal                  |
+/// | files were given, or a file is needed                               | refuse                |
+/// | a signer may follow, and its own file may lack votes of the cluster | refuse                |
+/// | otherwise                                                           | seal, without a state |
+///
+/// @param need as in [ExitRequest]
+/// @param given the states in the files of other signers
 public record ExitRule(KeyState key, Home home, String need, List<FinalState> given, boolean acceptUnconfirmed) {
     /**
      * What the member's home knows about a key.

@@ -19,25 +19,28 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Decides whether a chain may move to a new id. A rename first reserves that id with a definition without nodes, so
- * that a repeated command can tell its own seal from one that gave the key to another signer.
- *
- * <table>
- * <caption>The first row that matches</caption>
- * <tr><td>renamed and enrolled<td>done, unless the initial height differs: then raise an unused mark, or refuse
- * <tr><td>the new id has a mark, unless it is that of this key, and sealed<td>refuse
- * <tr><td>not begun, and the new id is in use, or the old chain is removed or sealed<td>refuse
- * <tr><td>the key is sealed under the new id<td>done, and it stays sealed; refuse if the chain is said to be new
- * <tr><td>the old chain was only prepared, or the key may have signed under the new id<td>done: no enrolment
- * <tr><td>the old key is paused<td>refuse: the new key would not be
- * <tr><td>otherwise<td>enrol
- * </table>
- *
- * @param present the definition of the new id
- * @param inFile whether the member's file has a chain with the new id and another key
- * @param keys all enrolled keys
- */
+/// Decides whether a chain may move to a new id. A rename first reserves that id with a definition without nodes, so
+/// that a repeated command can tell its own seal from one that gave the key to another signer.
+///
+/// The first row that matches:
+///
+/// | # | condition                               | plan                                                             |
+/// |---|-----------------------------------------|------------------------------------------------------------------|
+/// | 1 | renamed and enrolled                    | done, unless the initial height differs: then raise an unused    |
+/// |   |                                         | mark, or refuse                                                  |
+/// | 2 | the new id has a mark, unless it is     | refuse                                                           |
+/// |   | that of this key, and sealed            |                                                                  |
+/// | 3 | not begun, and the new id is in use, or | refuse                                                           |
+/// |   | the old chain is removed or sealed      |                                                                  |
+/// | 4 | the key is sealed under the new id      | done, and it stays sealed; refuse if the chain is said to be new |
+/// | 5 | the old chain was only prepared, or the | done: no enrolment                                               |
+/// |   | key may have signed under the new id    |                                                                  |
+/// | 6 | the old key is paused                   | refuse: the new key would not be                                 |
+/// | 7 | otherwise                               | enrol                                                            |
+///
+/// @param present the definition of the new id
+/// @param inFile whether the member's file has a chain with the new id and another key
+/// @param keys all enrolled keys
 public record RenameRule(
         RenameRequest request,
         ChainDefinition old,

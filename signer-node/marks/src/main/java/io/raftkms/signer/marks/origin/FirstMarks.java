@@ -19,21 +19,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Where the first mark of a key must come from in a home, for a key that the ledger does not have yet. Every text that
- * names a command for it asks here, and every enrolment is checked here.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><th>home<th>command<th>refused
- * <tr><td>a file about it cannot be read<td>none<td>everything
- * <tr><td>made by {@code cluster recover} for this key<td>{@code state recover}<td>import, init
- * <tr><td>made by {@code cluster grow} of an earlier release for this key<td>none<td>everything
- * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
- * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
- * <tr><td>any other<td>{@code chain take-over}<td>nothing
- * </table>
- */
+/// Where the first mark of a key must come from in a home, for a key that the ledger does not have yet. Every text that
+/// names a command for it asks here, and every enrolment is checked here.
+///
+/// The first row that applies:
+///
+/// | # | home                                       | command               | refused                       |
+/// |---|--------------------------------------------|-----------------------|-------------------------------|
+/// | 1 | a file about it cannot be read             | none                  | everything                    |
+/// | 2 | made by `cluster recover` for this key     | `state recover`       | import, init                  |
+/// | 3 | made by `cluster grow` of an earlier       | none                  | everything                    |
+/// |   | release for this key                       |                       |                               |
+/// | 4 | has sealed the key, and lost its data      | `state import` of the | its own export, init          |
+/// |   |                                            | next signer's file    |                               |
+/// | 5 | has signed with the key, and lost its data | `state init --height` | marks that it may have passed |
+/// | 6 | any other                                  | `chain take-over`     | nothing                       |
 public final class FirstMarks {
     /** For members whose home is not known. */
     public static final FirstMarks ANY =

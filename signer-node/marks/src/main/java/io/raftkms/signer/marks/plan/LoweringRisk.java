@@ -17,19 +17,18 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Finds the heights that a key may sign twice after its mark is lowered. Such heights come only from forgetting the
- * reservations, now or earlier, because the ledger refuses any other lowering below its complete record.
- *
- * <table>
- * <caption>The positions up to which the key may have signed</caption>
- * <tr><td>the highest reservation<td>this cluster
- * <tr><td>the first mark and a seal<td>the signer before this cluster, or this cluster before the seal
- * <tr><td>the mark, unless it is a raise to a typed height above this cluster's signatures<td>a signer's state file, a
- *     takeover, or the alarm for a second signer
- * <tr><td>the last lowering that forgot reservations<td>this cluster, before that lowering
- * </table>
- */
+/// Finds the heights that a key may sign twice after its mark is lowered. Such heights come only from forgetting the
+/// reservations, now or earlier, because the ledger refuses any other lowering below its complete record.
+///
+/// The positions up to which the key may have signed:
+///
+/// | # | position                                   | signed by                                                       |
+/// |---|--------------------------------------------|-----------------------------------------------------------------|
+/// | 1 | the highest reservation                    | this cluster                                                    |
+/// | 2 | the first mark and a seal                  | the signer before this cluster, or this cluster before the seal |
+/// | 3 | the mark, unless it is a raise to a typed  | a signer's state file, a takeover, or the alarm for a second    |
+/// |   | height above this cluster's signatures     | signer                                                          |
+/// | 4 | the last lowering that forgot reservations | this cluster, before that lowering                              |
 @NullMarked
 public final class LoweringRisk {
     /** A node may be a few blocks behind the mark. */

@@ -15,22 +15,24 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Decides whether a key may sign at a height where it may already have voted. A node knows old votes only from its WAL and
- * its peers, and with a third of the power it leaves block sync without any peer. So an empty list of votes shows nothing.
- *
- * <table>
- * <caption>The only grounds; everything else is {@link Ground.Missing}</caption>
- * <tr><td>the last signer's state file<td>No commit, node or mark shows a later vote of the key. If blocks follow the
- *     file, their commits were searched.
- * <tr><td>the network was heard<td>Each of our nodes shows its votes for that height. One of them has votes of other
- *     validators in a round that is not over, which with our power make more than two thirds; a sole validator needs none.
- *     A second read, after time for gossip, shows the same rounds and no new vote of the key.
- * <tr><td>the operator's word<td>An override was given. {@link WaitingChain} says what counts as one on a chain without RPC.
- * </table>
- *
- * <p>No ground outweighs a vote that the first read shows. The caller refuses a mark below that vote, or raises the mark to it.
- */
+/// Decides whether a key may sign at a height where it may already have voted. A node knows old votes only from its WAL
+/// and its peers, and with a third of the power it leaves block sync without any peer. So an empty list of votes shows
+/// nothing.
+///
+/// The only grounds; everything else is [Ground.Missing]:
+///
+/// | # | ground              | condition                                                                             |
+/// |---|---------------------|---------------------------------------------------------------------------------------|
+/// | 1 | the last signer's   | No commit, node or mark shows a later vote of the key. If blocks follow the file,     |
+/// |   | state file          | their commits were searched.                                                          |
+/// | 2 | the network was     | Each of our nodes shows its votes for that height. One of them has votes of other     |
+/// |   | heard               | validators in a round that is not over, which with our power make more than two       |
+/// |   |                     | thirds; a sole validator needs none. A second read, after time for gossip, shows the  |
+/// |   |                     | same rounds and no new vote of the key.                                               |
+/// | 3 | the operator's word | An override was given. [WaitingChain] says what counts as one on a chain without RPC. |
+///
+/// No ground outweighs a vote that the first read shows. The caller refuses a mark below that vote, or raises the mark
+/// to it.
 @NullMarked
 final class OpenHeightRule {
     /** The ground on a chain without RPC. */

@@ -13,23 +13,20 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * What every known node shows of one key's votes at the height that the node is deciding. No commit has such a vote yet, and
- * a node without peers is the only one that has it. The votes cannot be verified, so it matters who reports them:
- *
- * <table>
- * <caption>What a node's answer counts for</caption>
- * <tr><th>answer<th>of a trusted node<th>of any other node
- * <tr><td>a vote<td>counts<td>counts at the open height
- * <tr><td>no vote<td>counts only for that node, at its height<td>the same
- * <tr><td>none<td>the node may hold a vote<td>the node may hold a vote
- * </table>
- *
- * <p>A node can have forgotten a vote, so {@link OpenHeightRule} decides whether these answers are enough.
- *
- * @param newest the newest block of the trusted nodes; empty if none of them answers
- * @param readAt when the reads began
- */
+/// What every known node shows of one key's votes at the height that the node is deciding. No commit has such a vote
+/// yet, and a node without peers is the only one that has it. The votes cannot be verified, so it matters who reports
+/// them:
+///
+/// | answer  | of a trusted node                        | of any other node         |
+/// |---------|------------------------------------------|---------------------------|
+/// | a vote  | counts                                   | counts at the open height |
+/// | no vote | counts only for that node, at its height | the same                  |
+/// | none    | the node may hold a vote                 | the node may hold a vote  |
+///
+/// A node can have forgotten a vote, so [OpenHeightRule] decides whether these answers are enough.
+///
+/// @param newest the newest block of the trusted nodes; empty if none of them answers
+/// @param readAt when the reads began
 public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong newest, Instant readAt) {
     public OpenVotes {
         shown = List.copyOf(shown);

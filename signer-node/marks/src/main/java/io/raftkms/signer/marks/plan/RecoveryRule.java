@@ -28,28 +28,31 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Decides how one key of a lost cluster returns. The old data may lack the last votes, so its position is only a lower
- * bound, and the key is taken over as if it had no state file.
- *
- * <table>
- * <caption>The first row that applies</caption>
- * <tr><th>state<th>plan
- * <tr><td>sealed in the lost cluster<td>enrol and seal, once
- * <tr><td>the leader has only the key of a pending rotation<td>rotate, if the validator set or the operator says so
- * <tr><td>not enrolled, and the leader lacks the key<td>refuse
- * <tr><td>not enrolled<td>enrol as paused at the lower bound; the node's requests confirm nothing
- * <tr><td>confirmed, sealed or paused since<td>done
- * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; wait until {@link OpenHeightRule}
- *     has heard the network, unless the operator gives the height; ask; sign above the last vote that any node shows
- * <tr><td>the operator gives the height, and RPC shows no running chain<td>ask; the node confirms a mark above it
- * <tr><td>RPC cannot be read<td>wait; refuse if there is none
- * <tr><td>the height and the fencing are not confirmed<td>ask
- * <tr><td>otherwise<td>raise the mark to that height, and resume; RPC confirms the mark
- * </table>
- *
- * <p>A key that was paused in the lost cluster gets an ordinary pause where another key is resumed.
- */
+/// Decides how one key of a lost cluster returns. The old data may lack the last votes, so its position is only a lower
+/// bound, and the key is taken over as if it had no state file.
+///
+/// The first row that applies:
+///
+/// | #  | state                                        | plan                                                         |
+/// |----|----------------------------------------------|--------------------------------------------------------------|
+/// | 1  | sealed in the lost cluster                   | enrol and seal, once                                         |
+/// | 2  | the leader has only the key of a pending     | rotate, if the validator set or the operator says so         |
+/// |    | rotation                                     |                                                              |
+/// | 3  | not enrolled, and the leader lacks the key   | refuse                                                       |
+/// | 4  | not enrolled                                 | enrol as paused at the lower bound; the node's requests      |
+/// |    |                                              | confirm nothing                                              |
+/// | 5  | confirmed, sealed or paused since            | done                                                         |
+/// | 6  | the operator says that the chain waits       | refuse on evidence against it; wait until [OpenHeightRule]   |
+/// |    |                                              | has heard the network, unless the operator gives the height; |
+/// |    |                                              | ask; sign above the last vote that any node shows            |
+/// | 7  | the operator gives the height, and RPC shows | ask; the node confirms a mark above it                       |
+/// |    | no running chain                             |                                                              |
+/// | 8  | RPC cannot be read                           | wait; refuse if there is none                                |
+/// | 9  | the height and the fencing are not confirmed | ask                                                          |
+/// | 10 | otherwise                                    | raise the mark to that height, and resume; RPC confirms the  |
+/// |    |                                              | mark                                                         |
+///
+/// A key that was paused in the lost cluster gets an ordinary pause where another key is resumed.
 public final class RecoveryRule {
     /** The lowest floor that the ledger takes. A key with it can still vote for the first block. */
     public static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);

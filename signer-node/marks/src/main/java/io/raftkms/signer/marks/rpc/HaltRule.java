@@ -2,21 +2,19 @@ package io.raftkms.signer.marks.rpc;
 
 import java.time.Duration;
 
-/**
- * What commands and the status both mean by a halted chain: its next block is {@linkplain #overdueAfter overdue}, and the
- * votes of a node do not {@linkplain #explainsQuiet explain} why.
- *
- * <p>They differ on purpose in the evidence that they need. A command's answer lets a key sign with {@code --chain-waits},
- * and also warns before a mark that would keep the chain halted. The status only informs.
- *
- * <table>
- * <caption>Evidence of a halt</caption>
- * <tr><td><th>a command<th>the status
- * <tr><td>watches<td>2 to 30 s, while an operator waits<td>10 s to 2 min, so that no alert flaps
- * <tr><td>the usual interval is<td>the mean, from two headers<td>the median, from the headers that it has seen
- * <tr><td>without {@code /consensus_state}<td>never finds a halt<td>finds one if blocks used to come regularly
- * </table>
- */
+/// What commands and the status both mean by a halted chain: its next block is [overdue][#overdueAfter], and the votes
+/// of a node do not [explain][#explainsQuiet] why.
+///
+/// They differ on purpose in the evidence that they need. A command's answer lets a key sign with `--chain-waits`, and
+/// also warns before a mark that would keep the chain halted. The status only informs.
+///
+/// Evidence of a halt:
+///
+/// |                            | a command                          | the status                                    |
+/// |----------------------------|------------------------------------|-----------------------------------------------|
+/// | watches                    | 2 to 30 s, while an operator waits | 10 s to 2 min, so that no alert flaps         |
+/// | the usual interval is      | the mean, from two headers         | the median, from the headers that it has seen |
+/// | without `/consensus_state` | never finds a halt                 | finds one if blocks used to come regularly    |
 public final class HaltRule {
     /** A header's time is about one block older than the block, and a round that fails takes another few. */
     private static final int INTERVALS_UNTIL_OVERDUE = 5;

@@ -4,19 +4,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * The highest block that one address has shown, and how many answers to {@code /status} it takes to believe the address.
- * Thread-safe.
- *
- * <table>
- * <caption>The first row that applies decides</caption>
- * <tr><td>the address has never answered<td>three, since nothing else would reveal a stuck node or a cache
- * <tr><td>all answers are below the highest block, or catching up<td>as many as possible; after three such reads in a
- *     row the lower block is believed, since a chain can be restarted and a node can be restored
- * <tr><td>every fourth read without a new block<td>three, since a cache may keep the status
- * <tr><td>anything else<td>one
- * </table>
- */
+/// The highest block that one address has shown, and how many answers to `/status` it takes to believe the address.
+/// Thread-safe.
+///
+/// The first row that applies decides:
+///
+/// | # | condition                      | answers                                                                 |
+/// |---|--------------------------------|-------------------------------------------------------------------------|
+/// | 1 | the address has never answered | three, since nothing else would reveal a stuck node or a cache          |
+/// | 2 | all answers are below the      | as many as possible; after three such reads in a row the lower block is |
+/// |   | highest block, or catching up  | believed, since a chain can be restarted and a node can be restored     |
+/// | 3 | every fourth read without a    | three, since a cache may keep the status                                |
+/// |   | new block                      |                                                                         |
+/// | 4 | anything else                  | one                                                                     |
 final class HighestBlock {
     /** How many answers are compared if none of them can be known to be current. */
     static final int SAMPLE = 3;

@@ -18,35 +18,36 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Calls CometBFT's RPC at one address, directly or through a relay; {@link ChainRpc} chooses among several. The time limit covers a whole
- * call, from the connection to the last byte of the answer. {@link AnswerFilter} limits the size. Redirects are not followed. Any unexpected answer leads to an
- * {@link IOException} with the reason that the node gave.
- *
- * <p>Behind a load balancer, each call may reach another node, even one of another chain. So every answer is checked by
- * itself:
- *
- * <table>
- * <caption>Why an answer belongs to the chain</caption>
- * <tr><td>{@code /status}, {@code /commit}<td>it names the chain
- * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
- * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain,
- *     unless it shows no votes. Before the first block, only the status of the same address names the chain
- * <tr><td>{@code /abci_query}<td>it is near the chain's height. It only serves the status
- * </table>
- *
- * <p>An answer may also come from a cache, or from a node that is stuck. CometBFT lets even the unfinished commit of its
- * newest block be cached for a day. So a read is an {@link Inquiry} of several calls:
- *
- * <table>
- * <caption>When a question is asked again</caption>
- * <tr><td>{@code /status}<td>as {@link HighestBlock} says; the newest answer counts
- * <tr><td>{@code /commit}<td>it fails although the address has shown the block, or is unfinished although the address has
- *     shown the next block
- * <tr><td>{@code /validators}<td>it fails, or the set of the next block is that of a block that the address has shown
- * <tr><td>{@code /consensus_state}<td>always; the votes of all answers at the highest height count
- * </table>
- */
+/// Calls CometBFT's RPC at one address, directly or through a relay; [ChainRpc] chooses among several. The time limit
+/// covers a whole call, from the connection to the last byte of the answer. [AnswerFilter] limits the size. Redirects
+/// are not followed. Any unexpected answer leads to an [IOException] with the reason that the node gave.
+///
+/// Behind a load balancer, each call may reach another node, even one of another chain. So every answer is checked by
+/// itself.
+///
+/// Why an answer belongs to the chain:
+///
+/// | # | method               | evidence                                                                              |
+/// |---|----------------------|---------------------------------------------------------------------------------------|
+/// | 1 | `/status`, `/commit` | it names the chain                                                                    |
+/// | 2 | `/validators`        | it has the size and all signers of the chain's commit at that height                  |
+/// | 3 | `/consensus_state`   | it is at the chain's height, and its proposer or a voter is a validator of the chain, |
+/// |   |                      | unless it shows no votes. Before the first block, only the status of the same address |
+/// |   |                      | names the chain                                                                       |
+/// | 4 | `/abci_query`        | it is near the chain's height. It only serves the status                              |
+///
+/// An answer may also come from a cache, or from a node that is stuck. CometBFT lets even the unfinished commit of its
+/// newest block be cached for a day. So a read is an [Inquiry] of several calls.
+///
+/// When a question is asked again:
+///
+/// | # | method             | condition                                                                            |
+/// |---|--------------------|--------------------------------------------------------------------------------------|
+/// | 1 | `/status`          | as [HighestBlock] says; the newest answer counts                                     |
+/// | 2 | `/commit`          | it fails although the address has shown the block, or is unfinished although the     |
+/// |   |                    | address has shown the next block                                                     |
+/// | 3 | `/validators`      | it fails, or the set of the next block is that of a block that the address has shown |
+/// | 4 | `/consensus_state` | always; the votes of all answers at the highest height count                         |
 public final class NodeRpc {
     /** The usual time limit for one call. */
     public static final Duration CALL = Duration.ofSeconds(10);
