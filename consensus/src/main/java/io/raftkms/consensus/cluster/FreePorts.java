@@ -37,7 +37,7 @@ public final class FreePorts {
     }
 
     public static int take() {
-        return take(1).get(0);
+        return take(1).getFirst();
     }
 
     private static boolean isFree(int port) {

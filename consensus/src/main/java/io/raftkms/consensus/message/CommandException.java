@@ -10,7 +10,7 @@ public final class CommandException extends RuntimeException {
     private final transient List<Failure> failures;
 
     public CommandException(List<Failure> failures) {
-        super(failures.get(0).code() + " " + failures.get(0).detail());
+        super(failures.getFirst().code() + " " + failures.getFirst().detail());
         this.failures = List.copyOf(failures);
     }
 
@@ -37,7 +37,7 @@ public final class CommandException extends RuntimeException {
     }
 
     public ExitCode exitCode() {
-        return failures.get(0).code().exitCode();
+        return failures.getFirst().code().exitCode();
     }
 
     /**

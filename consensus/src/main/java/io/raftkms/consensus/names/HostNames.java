@@ -72,7 +72,7 @@ public final class HostNames {
     public CompletableFuture<List<InetAddress>> addresses(String host, Executor blocking) {
         List<InetAddress> known = last.get(host);
         // An address as text cannot change, so it must not wait for a thread on a busy host.
-        if (known != null && (host.contains(":") || host.equals(known.get(0).getHostAddress()))) {
+        if (known != null && (host.contains(":") || host.equals(known.getFirst().getHostAddress()))) {
             return CompletableFuture.completedFuture(known);
         }
         CompletableFuture<List<InetAddress>> fresh = lookUp(host, blocking).copy();

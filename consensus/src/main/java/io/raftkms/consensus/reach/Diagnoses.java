@@ -74,18 +74,18 @@ public final class Diagnoses {
     public String sentence() {
         Collection<List<ConnectionDiagnosis>> byCaller =
                 grouped(faults, one -> List.of(one.from(), one.to().owner(), one.seen()));
-        return grouped(byCaller, ports -> List.of(ports(ports), ports.get(0).seen())).stream()
+        return grouped(byCaller, ports -> List.of(ports(ports), ports.getFirst().seen())).stream()
                 .map(callers -> {
-                    ConnectionDiagnosis first = callers.get(0).get(0);
-                    return listed(callers, ports -> ports.get(0).from())
+                    ConnectionDiagnosis first = callers.getFirst().getFirst();
+                    return listed(callers, ports -> ports.getFirst().from())
                             + (first.stage() == ConnectionStage.NOT_READY ? " cannot call " : " cannot reach ")
-                            + ports(callers.get(0)) + ": " + first.seen();
+                            + ports(callers.getFirst()) + ": " + first.seen();
                 })
                 .collect(Collectors.joining("; "));
     }
 
     private static String ports(List<ConnectionDiagnosis> ofOneMember) {
-        return ofOneMember.get(0).to()
+        return ofOneMember.getFirst().to()
                 + ofOneMember.stream()
                         .skip(1)
                         .map(ConnectionDiagnosis::to)
@@ -130,7 +130,7 @@ public final class Diagnoses {
     }
 
     private Advice advice(List<ConnectionDiagnosis> alike) {
-        boolean runs = runs(alike.get(0));
+        boolean runs = runs(alike.getFirst());
         String from = listed(alike, ConnectionDiagnosis::from);
         String host = listed(alike, one -> one.to().address().host());
         String member = listed(alike, one -> one.to().member().orElse("the member"));
@@ -149,7 +149,7 @@ public final class Diagnoses {
                 .distinct()
                 .map(Remedy::startMember)
                 .toList();
-        return switch (alike.get(0).stage()) {
+        return switch (alike.getFirst().stage()) {
             case UNRESOLVED ->
                 Advice.of("add " + host + " to the DNS or the /etc/hosts of " + from + ", or correct the name"
                         + (runs ? "" : ". The name of a container resolves only while the container runs"));
@@ -227,6 +227,6 @@ public final class Diagnoses {
     private static <T> String listed(List<T> values, Function<T, String> name) {
         List<String> names = values.stream().map(name).distinct().toList();
         int last = names.size() - 1;
-        return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+        return last == 0 ? names.getFirst() : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
     }
 }

@@ -250,7 +250,7 @@ public record KeyState(
      * if no guess is open.
      */
     public HeightRoundStep reached() {
-        return guesses.isEmpty() ? mark : guesses.get(guesses.size() - 1).at();
+        return guesses.isEmpty() ? mark : guesses.getLast().at();
     }
 
     /** The open guess at a position. */

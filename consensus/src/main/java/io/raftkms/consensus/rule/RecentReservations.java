@@ -40,12 +40,12 @@ public record RecentReservations(List<Reservation> ascending) {
 
     /** The position of the lowest reservation. The list must not be empty. */
     public HeightRoundStep lowest() {
-        return ascending.get(0).at();
+        return ascending.getFirst().at();
     }
 
     /** The position of the highest reservation. The list must not be empty. */
     public HeightRoundStep highest() {
-        return ascending.get(ascending.size() - 1).at();
+        return ascending.getLast().at();
     }
 
     /** The reservation at a position, if it is still kept. */

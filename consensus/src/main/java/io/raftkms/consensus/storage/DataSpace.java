@@ -84,7 +84,7 @@ public final class DataSpace {
                 return false;
             }
             requireDirectory(e);
-            throw DiskFault.writing(made.get(made.size() - 1), e);
+            throw DiskFault.writing(made.getLast(), e);
         } finally {
             remove(made);
         }

@@ -110,7 +110,7 @@ public final class LogDirectory {
         if (segments.size() < 2 || !segments.get(segments.size() - 2).open()) {
             return;
         }
-        RaftFiles.Segment last = segments.get(segments.size() - 1);
+        RaftFiles.Segment last = segments.getLast();
         // The name of the new segment proves that all entries before it were durable.
         boolean reached = SegmentScan.scan(segments.get(segments.size() - 2), maxRecordBytes, entry -> {})
                 .filter(end -> end.index() >= last.start() - 1)

@@ -339,7 +339,7 @@ public record LogScan(
             } catch (MemberFaultException damage) {
                 TornTail tail = new TornTail(segment.file(), scan.end, scan.nextIndex(), damage.fault());
                 try {
-                    if (segment.open() && segment.equals(log.get(log.size() - 1)) && tail.matchesFile(maxRecordBytes)) {
+                    if (segment.open() && segment.equals(log.getLast()) && tail.matchesFile(maxRecordBytes)) {
                         return new End(scan.last, Optional.of(tail));
                     }
                 } catch (IOException e) {

@@ -187,7 +187,7 @@ public final class BlockWatch {
                         failing.remove(node);
                         behind.remove(node);
                         nodes.remove(node);
-                        nodes.add(0, node);
+                        nodes.addFirst(node);
                         pause(node).reset();
                         found = sighting;
                     }

@@ -25,7 +25,7 @@ public final class StatementSigner {
     public static StatementSigner read(Path certificate, Path key, SecureRandom random)
             throws GeneralSecurityException {
         try {
-            return new StatementSigner(PemFiles.certificates(certificate).get(0), PemFiles.privateKey(key), random);
+            return new StatementSigner(PemFiles.certificates(certificate).getFirst(), PemFiles.privateKey(key), random);
         } catch (MemberFaultException e) {
             throw new GeneralSecurityException(e.getMessage(), e);
         }

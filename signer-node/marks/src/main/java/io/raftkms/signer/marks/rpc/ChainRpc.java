@@ -44,7 +44,7 @@ public final class ChainRpc {
         }
         this.chainId = chainId;
         this.addresses = nodes.stream().map(Address::new).toList();
-        this.preferred = this.addresses.get(0);
+        this.preferred = this.addresses.getFirst();
     }
 
     /** Blocks are missed while this reader waits, so from now on it pauses only briefly after status 429. */

@@ -307,7 +307,7 @@ public final class NodeRpc {
     }
 
     private static <T> T last(List<T> answers) {
-        return answers.get(answers.size() - 1);
+        return answers.getLast();
     }
 
     static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {

@@ -149,7 +149,7 @@ public final class RelayQuestions implements RelayedRpc {
         List<Mailbox> copies = byRelay.computeIfAbsent(box.caller.name(), name -> new ArrayList<>());
         copies.add(box);
         if (copies.size() > MOST_MAILBOXES) {
-            close(copies.get(0));
+            close(copies.getFirst());
         }
         return box;
     }

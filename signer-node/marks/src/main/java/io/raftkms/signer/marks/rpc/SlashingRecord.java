@@ -85,7 +85,7 @@ public record SlashingRecord(
             throw new IllegalArgumentException("the parameters are invalid");
         }
         // A chain can write Go's zero time, which is before the epoch.
-        long untilSeconds = Math.min(MOST, Math.max(0, Fields.number(Fields.bytes(info.bytes(), 4), 1)));
+        long untilSeconds = Math.clamp(Fields.number(Fields.bytes(info.bytes(), 4), 1), 0, MOST);
         return new SlashingRecord(
                 info.height(),
                 window,
