@@ -13,7 +13,7 @@ import io.raftkms.consensus.ledger.LedgerState;
  */
 public interface AppliedObserver {
     /** Does nothing. */
-    AppliedObserver NONE = entry -> {};
+    AppliedObserver NONE = _ -> {};
 
     void applied(AppliedEntry entry);
 

@@ -67,7 +67,7 @@ public final class DaemonThreads {
             if (failed.getCause() instanceof Error error) {
                 report(Thread.currentThread(), error);
             }
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

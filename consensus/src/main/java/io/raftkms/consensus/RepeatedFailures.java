@@ -20,7 +20,7 @@ public final class RepeatedFailures {
 
     /** Records a failure, and returns whether to log it. */
     public synchronized boolean isNew(Object subject, String reason) {
-        Set<String> logged = reasons.computeIfAbsent(subject, first -> new HashSet<>());
+        Set<String> logged = reasons.computeIfAbsent(subject, _ -> new HashSet<>());
         return logged.size() < MAX_REASONS && logged.add(reason);
     }
 

@@ -264,7 +264,7 @@ final class MutantStage implements AutoCloseable {
             if (cluster != null) {
                 cluster.kill();
             }
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         for (Asker node : nodes) {

@@ -44,7 +44,7 @@ public final class FreePorts {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -117,11 +117,11 @@ final class GroupChanges {
                 .thenCompose(asked -> checked(asked, from))
                 .thenCompose(to -> to.equals(from.members())
                         ? CompletableFuture.completedFuture(view.group())
-                        : commit(from, to).thenApply(done -> view.group()))
+                        : commit(from, to).thenApply(_ -> view.group()))
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .handle(GroupChanges::outcome)
                 .thenCompose(outcome -> outcome)
-                .whenComplete((group, failure) -> {
+                .whenComplete((_, _) -> {
                     if (change instanceof GroupChange.Add add) {
                         clients.forgetJoiner(add.member().id());
                     }
@@ -195,7 +195,7 @@ final class GroupChanges {
         }
         List<MemberSettings.Member> next = new ArrayList<>(current.members());
         next.add(joiner);
-        return askStatus(add).thenApply(fit -> next);
+        return askStatus(add).thenApply(_ -> next);
     }
 
     private CompletableFuture<Void> askStatus(GroupChange.Add add) {

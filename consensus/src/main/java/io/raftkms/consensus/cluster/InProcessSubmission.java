@@ -215,7 +215,7 @@ final class InProcessSubmission {
     private void complete(Runnable completion) {
         try {
             executor.execute(completion);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             completion.run();
         }
     }

@@ -114,7 +114,7 @@ final class LeadershipTransfer {
         }
         return inTurn(() -> !leads()
                 ? CompletableFuture.<Void>completedFuture(null)
-                : preparation.get().thenCompose(ready -> becomeFollower(timeout)));
+                : preparation.get().thenCompose(_ -> becomeFollower(timeout)));
     }
 
     /**
@@ -137,8 +137,8 @@ final class LeadershipTransfer {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> before = newest.getAndSet(ended);
         // Ratis holds locks while it reports the end of a handover.
-        return before.thenCompose(before.isDone() ? free -> handover.get() : free -> again(handover))
-                .whenComplete((result, failure) -> {
+        return before.thenCompose(before.isDone() ? _ -> handover.get() : _ -> again(handover))
+                .whenComplete((_, _) -> {
                     steppingDown = false;
                     ended.complete(null);
                 });
@@ -182,7 +182,7 @@ final class LeadershipTransfer {
             if (refusal.isEmpty()) {
                 return handover.preparation()
                         .get()
-                        .thenCompose(ready -> handTo(target, handover, silent, leadership.term()));
+                        .thenCompose(_ -> handTo(target, handover, silent, leadership.term()));
             }
             return to.isPresent() ? failed(target + " " + refusal.get()) : attempt(handover, with(silent, target));
         });
@@ -256,11 +256,11 @@ final class LeadershipTransfer {
                 "giving up leadership: the handover to {} failed, and Raft no longer accepts commands on this"
                         + " member",
                 target.name());
-        return becomeFollower(attempt).exceptionally(late -> null).thenCompose(follower -> first);
+        return becomeFollower(attempt).exceptionally(_ -> null).thenCompose(_ -> first);
     }
 
     private static Optional<TransferLeadershipException> failureSoFar(CompletableFuture<RaftClientReply> reply) {
-        return Optional.ofNullable(reply.exceptionally(other -> null).getNow(null))
+        return Optional.ofNullable(reply.exceptionally(_ -> null).getNow(null))
                 .map(RaftClientReply::getTransferLeadershipException);
     }
 

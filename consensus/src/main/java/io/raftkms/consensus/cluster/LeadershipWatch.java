@@ -49,7 +49,7 @@ final class LeadershipWatch implements Runnable, AutoCloseable {
     void checkSoon() {
         try {
             thread.execute(this::check);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("Leadership changed while closing");
         }
     }

@@ -89,7 +89,7 @@ final class MemberHello implements DiskFacts {
     }
 
     private CompletableFuture<byte[]> call(MemberId to, byte[] request, Duration deadline) {
-        return clients.hello(to, request, deadline).whenCompleteAsync((answer, failure) -> {}, thread);
+        return clients.hello(to, request, deadline).whenCompleteAsync((_, _) -> {}, thread);
     }
 
     /** Creates the exchange in which this process greets the other members. Call it once. */

@@ -444,7 +444,7 @@ public final class RatisClusterMember implements ClusterMember {
     @Override
     public CompletableFuture<Submission> submit(Command command) {
         return command instanceof Command.Lower
-                ? beforeHandover.get().thenComposeAsync(ready -> submitNow(command), calls)
+                ? beforeHandover.get().thenComposeAsync(_ -> submitNow(command), calls)
                 : submitNow(command);
     }
 
@@ -678,7 +678,7 @@ public final class RatisClusterMember implements ClusterMember {
                     .get(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("shutting down while still leader: {}", e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();

@@ -81,7 +81,7 @@ final class RemovalWatch implements Runnable {
     private void askOthers(GroupConfiguration known) {
         for (MemberId other : known.ids()) {
             if (!other.equals(self)) {
-                member.clients.status(other, new byte[0], ANSWER).whenComplete((facts, failure) -> {
+                member.clients.status(other, new byte[0], ANSWER).whenComplete((_, failure) -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause instanceof PeerCallException refused
                             && refused.excludingMembershipIndex().orElse(-1) > known.index()) {

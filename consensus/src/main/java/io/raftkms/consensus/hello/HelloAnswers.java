@@ -120,7 +120,7 @@ public final class HelloAnswers {
         try {
             HelloFacts there = HelloMessages.reply(answer).facts();
             return there.member().equals(told.member()) && !there.startId().equals(told.startId());
-        } catch (HelloFormatException e) {
+        } catch (HelloFormatException _) {
             // A process with this member's certificate sent an invalid answer, so it cannot be the process that sent
             // the greeting.
             return true;

@@ -225,7 +225,7 @@ public final class HelloExchange implements AutoCloseable {
         if (reply.verdict() instanceof HelloVerdict.Refuse refusal) {
             answers.remove(other);
             refusals.put(other, refusal);
-            long since = refusedSince.computeIfAbsent(other, one -> nanoTime.getAsLong());
+            long since = refusedSince.computeIfAbsent(other, _ -> nanoTime.getAsLong());
             boolean over = nanoTime.getAsLong() - since >= patience.toNanos();
             return refusal.reason().isTemporary() && !over ? Optional.empty() : Optional.of(refusal);
         }
@@ -334,7 +334,7 @@ public final class HelloExchange implements AutoCloseable {
         }
         try {
             timer.schedule(() -> greet(other), pause, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("this member is shutting down");
         }
     }

@@ -120,12 +120,12 @@ public final class PeerEvidence {
     void answered(HelloFacts by) {
         greeted(by);
         long now = now();
-        calls.merge(by.member(), new ContactTimes(now, now), (old, first) -> new ContactTimes(now, old.called()));
+        calls.merge(by.member(), new ContactTimes(now, now), (old, _) -> new ContactTimes(now, old.called()));
     }
 
     /** Called when the greeting of a member arrives. */
     void reachedBy(MemberId by) {
-        calls.computeIfPresent(by, (member, old) -> new ContactTimes(old.answered(), now()));
+        calls.computeIfPresent(by, (_, old) -> new ContactTimes(old.answered(), now()));
     }
 
     /**

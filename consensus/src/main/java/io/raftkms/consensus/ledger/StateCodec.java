@@ -73,9 +73,9 @@ final class StateCodec {
                 Entry.requireKnown(version);
             }
             return false;
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return false;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return true;
         }
     }

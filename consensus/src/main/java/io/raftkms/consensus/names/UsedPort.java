@@ -24,7 +24,7 @@ public final class UsedPort {
         }
         try (ServerSocket anyPort = new ServerSocket(0, 1, address.getAddress())) {
             return anyPort.isBound();
-        } catch (IOException foreign) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -52,7 +52,7 @@ final class ConnectionGuard {
     private static Optional<X509Certificate> certificateOf(SSLSession session) {
         try {
             return session == null ? Optional.empty() : Optional.of((X509Certificate) session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }

@@ -200,7 +200,7 @@ public final class PeerClients implements AutoCloseable {
     private static void later(ScheduledExecutorService timer, Duration wait, Runnable task) {
         try {
             timer.schedule(task, wait.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("shutting down; not reconnecting");
         }
     }
@@ -225,7 +225,7 @@ public final class PeerClients implements AutoCloseable {
             SocketAddressText port = new SocketAddressText(to.host(), to.peerPort());
             PeerChannel own =
                     new PeerChannel(to.id().toString(), port, tls.forChannelTo(to.id(), fingerprint), executor, timer);
-            return own.call(PeerMethods.STATUS, request, deadline).whenComplete((reply, failure) -> own.end());
+            return own.call(PeerMethods.STATUS, request, deadline).whenComplete((_, _) -> own.end());
         } catch (SSLException e) {
             return CompletableFuture.failedFuture(new PeerCallException("cannot open a channel to " + to.id(), e));
         }
@@ -326,7 +326,7 @@ public final class PeerClients implements AutoCloseable {
             this.timer = timer;
             this.channel = target.sslContext(tls)
                     .flowControlWindow(PeerMethods.WINDOW_BYTES)
-                    .proxyDetector(address -> null)
+                    .proxyDetector(_ -> null)
                     .disableRetry()
                     .idleTimeout(Long.MAX_VALUE, TimeUnit.DAYS)
                     .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -370,7 +370,7 @@ public final class PeerClients implements AutoCloseable {
         private CompletableFuture<byte[]> start(ClientCall<byte[], byte[]> call, byte[] request, boolean signing) {
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
             ClientCalls.asyncUnaryCall(call, request, new Reply(call, reply, signing));
-            reply.whenComplete((bytes, failure) -> {
+            reply.whenComplete((_, _) -> {
                 if (reply.isCancelled()) {
                     call.cancel("canceled by the caller", null);
                 }
@@ -419,7 +419,7 @@ public final class PeerClients implements AutoCloseable {
             end();
             try {
                 channel.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
@@ -464,7 +464,7 @@ public final class PeerClients implements AutoCloseable {
                 try {
                     // The thread that closes a channel also fails its calls, and may hold the caller's locks.
                     executor.execute(() -> fail(failure));
-                } catch (RejectedExecutionException closing) {
+                } catch (RejectedExecutionException _) {
                     fail(failure);
                 }
             }

@@ -104,7 +104,7 @@ public final class PeerPort implements AutoCloseable {
         Executor readingThread = Runnable::run;
         ServerCalls.UnaryMethod<byte[], byte[]> sign =
                 answering(CallerInterceptor.CALLER, handler::sign, readingThread);
-        Call<Object> report = (caller, bytes, deadline) -> CompletableFuture.completedFuture(trust.report());
+        Call<Object> report = (_, _, _) -> CompletableFuture.completedFuture(trust.report());
         return ServerServiceDefinition.builder(PeerMethods.SERVICE)
                 .addMethod(PeerMethods.SIGN, ServerCalls.asyncUnaryCall(onlyForSigners(roster, sign)))
                 .addMethod(
@@ -114,13 +114,13 @@ public final class PeerPort implements AutoCloseable {
                         PeerMethods.HELLO,
                         ServerCalls.asyncUnaryCall(answering(
                                 CallerInterceptor.CALLER,
-                                (caller, bytes, deadline) -> hello.apply(caller, bytes),
+                                (caller, bytes, _) -> hello.apply(caller, bytes),
                                 executor)))
                 .addMethod(
                         PeerMethods.WELCOME,
                         ServerCalls.asyncUnaryCall(answering(
                                 CallerInterceptor.CALLER,
-                                (caller, bytes, deadline) -> handler.welcome(caller),
+                                (caller, _, _) -> handler.welcome(caller),
                                 executor)))
                 .addMethod(
                         PeerMethods.TRUST,
@@ -212,7 +212,7 @@ public final class PeerPort implements AutoCloseable {
         server.shutdownNow();
         try {
             server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         connections.shutdownGracefully();

@@ -70,7 +70,7 @@ public final class TrustExchange implements AutoCloseable {
             }
             update(reports);
             failures.end(this);
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             if (failures.isNew(this, e.toString())) {

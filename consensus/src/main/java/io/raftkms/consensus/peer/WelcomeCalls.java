@@ -41,7 +41,7 @@ public final class WelcomeCalls implements AutoCloseable {
             PeerChannel channel =
                     new PeerChannel(peerPort.toString(), peerPort, tls.forChannel(member::set), Runnable::run, timer);
             return channel.call(PeerMethods.WELCOME, new byte[0], limit)
-                    .whenComplete((bytes, failure) -> channel.end())
+                    .whenComplete((_, _) -> channel.end())
                     .<WelcomeOutcome>thenApply(bytes -> new WelcomeOutcome.Reply(member.get(), bytes))
                     .exceptionallyCompose(failure -> failed(MemberPort.peerAt(peerPort), failure));
         } catch (SSLException | IllegalArgumentException e) {

@@ -38,7 +38,7 @@ public record ConnectionDiagnosis(String from, MemberPort to, ConnectionStage st
         if (stage == ConnectionStage.CERTIFICATE_REFUSED) {
             return from + " reaches " + to + ", but " + seen();
         }
-        return connected() ? from + " reaches " + to : new Diagnoses(List.of(this), port -> false).sentence();
+        return connected() ? from + " reaches " + to : new Diagnoses(List.of(this), _ -> false).sentence();
     }
 
     /**
@@ -47,6 +47,6 @@ public record ConnectionDiagnosis(String from, MemberPort to, ConnectionStage st
      * @param running whether the member is known to run, because it answers on another port or to another caller
      */
     public Advice advice(boolean running) {
-        return new Diagnoses(List.of(this), port -> running).advice();
+        return new Diagnoses(List.of(this), _ -> running).advice();
     }
 }

@@ -459,7 +459,7 @@ public record KeyState(
 
     private static RecentReservations withBytesOf(Enrolment.Floor floor, RecentReservations kept) {
         return floor.signBytes()
-                .filter(bytes -> kept.at(floor.at()).isEmpty())
+                .filter(_ -> kept.at(floor.at()).isEmpty())
                 .map(bytes -> kept.with(new Reservation(floor.at(), bytes)))
                 .orElse(kept);
     }

@@ -50,7 +50,7 @@ public final class CheckedJson {
         JsonNode node;
         try {
             node = MAPPER.readTree(bytes);
-        } catch (IOException mayQuoteTheInput) {
+        } catch (IOException _) {
             throw new DamagedFileException("it is not JSON");
         }
         if (!(node instanceof ObjectNode fields) || fields.remove(CHECKSUM) == null) {

@@ -61,9 +61,9 @@ public final class DataLock implements AutoCloseable {
         }
         try (FileChannel channel = FileChannel.open(directory.lockFile(), StandardOpenOption.WRITE)) {
             return channel.tryLock() == null;
-        } catch (OverlappingFileLockException byThisProcess) {
+        } catch (OverlappingFileLockException _) {
             return true;
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -80,7 +80,7 @@ public final class DataLock implements AutoCloseable {
         ByteBuffer text = ByteBuffer.allocate(ProcessFile.MAX_BYTES);
         try {
             channel.read(text, 0);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "another process";
         }
         return ProcessFile.idIn(text.array()).map(id -> "process " + id).orElse("another process");

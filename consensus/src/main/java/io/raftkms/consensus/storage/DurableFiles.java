@@ -172,7 +172,7 @@ public final class DurableFiles {
                 try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
                     channel.force(true);
                     return;
-                } catch (ClosedByInterruptException e) {
+                } catch (ClosedByInterruptException _) {
                     interrupted = true;
                     Thread.interrupted();
                 }
@@ -201,7 +201,7 @@ public final class DurableFiles {
             for (Path file : left) {
                 Files.delete(file);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return;
         }
     }

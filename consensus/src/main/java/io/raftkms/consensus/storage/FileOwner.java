@@ -27,7 +27,7 @@ public final class FileOwner {
                 Files.setAttribute(created, "unix:gid", id(directory, "unix:gid"), LinkOption.NOFOLLOW_LINKS);
                 Files.setAttribute(created, "unix:uid", owner, LinkOption.NOFOLLOW_LINKS);
             }
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException stays) {
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
             return; // the file is valid regardless of its owner
         }
     }

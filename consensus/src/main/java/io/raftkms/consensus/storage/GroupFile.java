@@ -139,7 +139,7 @@ public final class GroupFile {
                 DurableFiles.putLink(held, forced);
                 return;
             }
-        } catch (NoSuchFileException replacedMeanwhile) {
+        } catch (NoSuchFileException _) {
             // Treat it like an older file.
         }
         DurableFiles.replace(forced, group.toByteArray());
@@ -153,7 +153,7 @@ public final class GroupFile {
         try {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
                     .filter(LogEntryProto::hasConfigurationEntry);
-        } catch (NoSuchFileException | InvalidProtocolBufferException notWritten) {
+        } catch (NoSuchFileException | InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }
@@ -202,7 +202,7 @@ public final class GroupFile {
                 }
             }
             return tag == MEMBERSHIP_TAG && in.readUInt64() > bytes.length - in.getTotalBytesRead();
-        } catch (InvalidProtocolBufferException endedOrMalformed) {
+        } catch (InvalidProtocolBufferException _) {
             return in.isAtEnd();
         }
     }

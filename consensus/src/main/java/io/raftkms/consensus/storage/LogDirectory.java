@@ -65,7 +65,7 @@ public final class LogDirectory {
      * @throws IOException also if Ratis has not completed the truncation
      */
     public void endTruncation(long index) throws IOException {
-        Optional<RaftFiles.Segment> last = files.segments().stream().reduce((earlier, later) -> later);
+        Optional<RaftFiles.Segment> last = files.segments().stream().reduce((_, later) -> later);
         if (last.isPresent() && last.get().end().orElse(index) >= index) {
             // Ratis's error is not known here. If the disk is full, writing the record again fails with that cause.
             beginTruncation(index);
@@ -112,12 +112,12 @@ public final class LogDirectory {
         }
         RaftFiles.Segment last = segments.getLast();
         // The name of the new segment proves that all entries before it were durable.
-        boolean reached = SegmentScan.scan(segments.get(segments.size() - 2), maxRecordBytes, entry -> {})
+        boolean reached = SegmentScan.scan(segments.get(segments.size() - 2), maxRecordBytes, _ -> {})
                 .filter(end -> end.index() >= last.start() - 1)
                 .isPresent();
         if (reached
                 && last.open()
-                && SegmentScan.scan(last, maxRecordBytes, entry -> {}).isEmpty()) {
+                && SegmentScan.scan(last, maxRecordBytes, _ -> {}).isEmpty()) {
             Files.delete(last.file());
             DurableFiles.forceDirectory(files.current());
         }

@@ -188,7 +188,7 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
             try {
                 LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(files.configurationFile()));
                 found.add(entry.getConfigurationEntry());
-            } catch (InvalidProtocolBufferException e) {
+            } catch (InvalidProtocolBufferException _) {
                 // Ignore an unreadable file: the log contains the membership too.
             }
         }
@@ -200,7 +200,7 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
                         last[0] = entry.getConfigurationEntry();
                     }
                 });
-            } catch (MemberFaultException e) {
+            } catch (MemberFaultException _) {
                 // Use the entries before the damage.
             }
         }
@@ -222,7 +222,7 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
                     MemberId.parse(peer.getId().toStringUtf8()),
                     raft.get(),
                     SocketAddressText.split(peer.getClientAddress()).orElse(next)));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

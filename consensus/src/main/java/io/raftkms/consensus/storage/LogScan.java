@@ -428,7 +428,7 @@ public record LogScan(
                     }
                 }
                 return true;
-            } catch (EOFException e) {
+            } catch (EOFException _) {
                 return true;
             }
         }

@@ -63,7 +63,7 @@ public record MembersFile(
             }
             boolean counts = Set.copyOf(saved.configured).equals(Set.copyOf(configured));
             return counts ? Optional.of(saved.members) : Optional.empty();
-        } catch (NoSuchFileException nothingSaved) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException | DamagedFileException e) {
             LOG.warn("using the members in raftkms.toml, because {} cannot be used: {}", file, e.getMessage());

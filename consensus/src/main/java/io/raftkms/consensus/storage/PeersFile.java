@@ -111,7 +111,7 @@ public record PeersFile(
                                 + ". Never copy files from one member to another. " + Repair.REPLACE);
             }
             return read;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return begin(directory, run);
         } catch (UnknownFormatException e) {
             throw e.refusal("record of the other members", file);

@@ -51,7 +51,7 @@ public record ProcessFile(Path path) {
             return id.filter(pid -> pid != ProcessHandle.current().pid())
                     .flatMap(ProcessHandle::of)
                     .filter(process -> isRaftkmsSince(process.info(), written));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

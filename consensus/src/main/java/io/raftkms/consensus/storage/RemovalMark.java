@@ -62,7 +62,7 @@ public record RemovalMark(DataDirectory directory) {
             if (!written.await(LONGEST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("{} was not written in time", directory.removed());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -87,7 +87,7 @@ public final class RestoreMark {
         try {
             return Times.of(directory.run())
                     .showRestore(Times.of(directory.run().getParent()));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             // run.json does not exist before the first start. The start checks report any other read error.
             return false;
         }

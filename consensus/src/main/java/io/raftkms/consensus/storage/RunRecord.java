@@ -70,7 +70,7 @@ public record RunRecord(
         Path file = directory.run();
         try {
             return Optional.of(decode(Files.readAllBytes(file)));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (UnknownFormatException e) {
             throw e.refusal("run record", file);

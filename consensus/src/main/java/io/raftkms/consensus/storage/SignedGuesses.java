@@ -70,7 +70,7 @@ public final class SignedGuesses implements AutoCloseable {
     private static Map<ByteBuffer, Last> read(Path path) {
         try {
             return decode(Files.readAllBytes(path));
-        } catch (NoSuchFileException first) {
+        } catch (NoSuchFileException _) {
             return Map.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(

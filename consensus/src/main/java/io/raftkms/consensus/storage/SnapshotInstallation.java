@@ -197,7 +197,7 @@ public final class SnapshotInstallation {
     private InstallSnapshotRequestProto recorded() throws IOException {
         try {
             return InstallSnapshotRequestProto.parseFrom(Files.readAllBytes(path()));
-        } catch (NoSuchFileException | InvalidProtocolBufferException none) {
+        } catch (NoSuchFileException | InvalidProtocolBufferException _) {
             return InstallSnapshotRequestProto.getDefaultInstance();
         }
     }

@@ -167,7 +167,7 @@ public record StartChecks(
                     others.add(group.getFileName().toString());
                 }
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return;
         }
         if (!others.isEmpty()) {

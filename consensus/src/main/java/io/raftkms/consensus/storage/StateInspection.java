@@ -114,7 +114,7 @@ public record StateInspection(
                     groups.add(new RaftFiles(group.resolve("current")));
                 }
             }
-        } catch (NoSuchFileException | java.nio.file.NotDirectoryException none) {
+        } catch (NoSuchFileException | java.nio.file.NotDirectoryException _) {
             return List.of();
         }
         return groups;
@@ -148,7 +148,7 @@ public record StateInspection(
                     WatermarkLayout.decode(identity.value().get(), Files.readAllBytes(file));
             return Found.of(
                     slots.values().stream().map(slot -> mark(slot, keys)).toList());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Found.missing();
         } catch (DamagedFileException | IOException e) {
             return Found.damaged("The watermark " + file + " cannot be read: " + e.getMessage() + ".");
@@ -172,7 +172,7 @@ public record StateInspection(
         try {
             ObjectNode fields = CheckedJson.decode(Files.readAllBytes(file));
             return Found.of(fields.toString());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Found.missing();
         } catch (DamagedFileException | IOException e) {
             return Found.damaged(file + " cannot be read: " + e.getMessage() + ".");
@@ -183,7 +183,7 @@ public record StateInspection(
         try {
             VoteFile vote = VoteFile.read(VoteNames.selected(files));
             return Found.of(new Vote(vote.term(), vote.votedFor()));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Found.missing();
         } catch (DamagedFileException | IOException e) {
             return Found.damaged("The Raft vote file " + files.voteFile() + " cannot be read: " + e.getMessage() + ".");

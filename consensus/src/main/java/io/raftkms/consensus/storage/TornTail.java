@@ -95,7 +95,7 @@ public record TornTail(Path file, long offset, long index, MessageCode fault) {
             if (!expected) {
                 return false;
             }
-        } catch (BufferUnderflowException reachedHole) {
+        } catch (BufferUnderflowException _) {
             return true;
         }
         if (checksumAt > bytes.length) {

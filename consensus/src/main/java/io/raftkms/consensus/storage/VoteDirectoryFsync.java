@@ -229,7 +229,7 @@ public final class VoteDirectoryFsync {
         try {
             BasicFileAttributes of = Files.readAttributes(file, BasicFileAttributes.class);
             return new Written(VoteFile.read(file), of.fileKey(), of.lastModifiedTime());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return NOTHING;
         }
     }
@@ -272,7 +272,7 @@ public final class VoteDirectoryFsync {
             try {
                 decode(bytes);
                 return bytes;
-            } catch (DamagedFileException e) {
+            } catch (DamagedFileException _) {
                 Matcher overlaid = OVERLAID.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
                 return overlaid.matches() ? Arrays.copyOf(bytes, overlaid.end(1)) : bytes;
             }
@@ -360,7 +360,7 @@ public final class VoteDirectoryFsync {
         private static Optional<VoteFile> whole(Path file) throws IOException {
             try {
                 return Optional.of(VoteFile.read(file));
-            } catch (NoSuchFileException | DamagedFileException e) {
+            } catch (NoSuchFileException | DamagedFileException _) {
                 return Optional.empty();
             }
         }
@@ -380,7 +380,7 @@ public final class VoteDirectoryFsync {
             while (true) {
                 try {
                     return Optional.of(links.link(files.voteFile(), files.forcedVoteFile()));
-                } catch (NoSuchFileException e) {
+                } catch (NoSuchFileException _) {
                     // Linux also reports this if the file was replaced while it was being linked.
                     if (!Files.exists(files.voteFile())) {
                         return Optional.empty();

@@ -93,7 +93,7 @@ public final class Watermark implements AutoCloseable {
         Map<ByteString, WatermarkSlot> found;
         try {
             found = WatermarkLayout.decode(owner, Files.readAllBytes(path));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             if (run.lastApplied().isEmpty() && run.marks() == 0) {
                 return Map.of();
             }

@@ -79,7 +79,7 @@ final class WatermarkFile implements AutoCloseable {
         synchronized (exchange) {
             DurableFiles.replace(path, WatermarkLayout.encode(owner, newest.values()));
             // Both slots now contain the same state; the next write overwrites the first slot.
-            newest.replaceAll((key, slot) -> slot.next());
+            newest.replaceAll((_, slot) -> slot.next());
             records.clear();
             newest.keySet().forEach(key -> records.put(key, records.size()));
             if (file != null) {
@@ -283,7 +283,7 @@ final class WatermarkFile implements AutoCloseable {
                 boolean padded = take(slot, PADDING_BYTES).equals(ByteString.copyFrom(new byte[PADDING_BYTES]));
                 WatermarkSlot decoded = new WatermarkSlot(key, sequence, at, digest, entry);
                 return sequence >= 0 && padded && decoded.number() == number ? Optional.of(decoded) : Optional.empty();
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return Optional.empty();
             }
         }

@@ -79,7 +79,7 @@ public final class BlockWatch {
             }
         } catch (IOException e) {
             throw notDone("the node's RPC failed: " + e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw notDone("the command was interrupted");
         }
@@ -207,7 +207,7 @@ public final class BlockWatch {
         }
 
         private RetryPause pause(NodeRpc node) {
-            return pauses.computeIfAbsent(node, added -> new RetryPause(poller.nanoTime()));
+            return pauses.computeIfAbsent(node, _ -> new RetryPause(poller.nanoTime()));
         }
 
         private Sighting check(NodeRpc node, String address, long height) throws IOException, InterruptedException {

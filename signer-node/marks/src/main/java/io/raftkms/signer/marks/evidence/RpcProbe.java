@@ -107,7 +107,7 @@ public final class RpcProbe implements ChainProbe {
             Clock clock,
             Poller poller,
             Executor reads) {
-        this(key, own, given, relayed, clock, poller, reads, id -> false);
+        this(key, own, given, relayed, clock, poller, reads, _ -> false);
     }
 
     private RpcProbe(
@@ -222,7 +222,7 @@ public final class RpcProbe implements ChainProbe {
 
     private Searched searchAbove(HeightRoundStep mark) {
         // A search above a lower mark answers this question too.
-        return searches.computeIfAbsent(Objects.requireNonNullElse(searches.floorKey(mark), mark), first -> {
+        return searches.computeIfAbsent(Objects.requireNonNullElse(searches.floorKey(mark), mark), _ -> {
             Instant readAt = clock.instant();
             List<Map.Entry<Node, Evidence<Signature>>> answers = askEach(node -> node.ask(search(node, mark)));
             List<Evidence<Signature>> ofTrusted = answers.stream()
@@ -257,7 +257,7 @@ public final class RpcProbe implements ChainProbe {
                 throw new IOException(search.trouble().get());
             }
             return search.highest()
-                    .filter(at -> node.trusted || !search.onlyClaimed())
+                    .filter(_ -> node.trusted || !search.onlyClaimed())
                     .map(at -> new Signature(
                             at,
                             search.onlyClaimed(),

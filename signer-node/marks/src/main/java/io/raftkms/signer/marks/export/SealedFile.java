@@ -63,7 +63,7 @@ public final class SealedFile {
             StateFile given = StateFile.parse(file);
             return given.equals(StateFile.parse(tmkms()))
                     || given.equals(StateFile.parse(state.encode(ExportFormat.AMINO)));
-        } catch (FileFormatException another) {
+        } catch (FileFormatException _) {
             return false;
         }
     }

@@ -153,7 +153,7 @@ public final class SignedStatement {
                 throw new IllegalArgumentException("its signature does not match its content: it was changed");
             }
             return certificate;
-        } catch (IOException mayQuoteTheInput) {
+        } catch (IOException _) {
             throw new IllegalArgumentException("its second line holds no signature: it is not the expected JSON");
         } catch (GeneralSecurityException | NullPointerException e) {
             throw new IllegalArgumentException("its second line holds no signature: " + e.getMessage(), e);

@@ -119,7 +119,7 @@ public final class FirstMarks {
                     .map(old -> new ChainKey(old.chainId(), old.publicKey()))
                     .filter(recovered()::contains)
                     .toList();
-        } catch (IOException | CommandException unknown) {
+        } catch (IOException | CommandException _) {
             return recovered();
         }
     }
@@ -190,7 +190,7 @@ public final class FirstMarks {
         }
         try {
             return LostLinks.of(RecoveryFile.read(RecoveryFile.inOrBeside(home.orElseThrow())), key.chainId());
-        } catch (IOException | CommandException e) {
+        } catch (IOException | CommandException _) {
             return LostLinks.UNKNOWN;
         }
     }
@@ -203,7 +203,7 @@ public final class FirstMarks {
                             .anyMatch(old -> old.sealed()
                                     && old.chainId().equals(key.chainId())
                                     && old.publicKey().equals(key.publicKey().hex()));
-        } catch (IOException | CommandException e) {
+        } catch (IOException | CommandException _) {
             return true;
         }
     }

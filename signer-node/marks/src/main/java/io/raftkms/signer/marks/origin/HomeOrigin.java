@@ -67,9 +67,9 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
     static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
             return Optional.of(Json.LENIENT.readValue(Files.readAllBytes(file), type));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
-        } catch (JsonProcessingException | IllegalArgumentException mayQuoteTheInput) {
+        } catch (JsonProcessingException | IllegalArgumentException _) {
             throw new IOException("it is damaged");
         }
     }

@@ -67,7 +67,7 @@ public final class ChainGuards {
         return chain.signatureAbove(mark)
                 .asOf(asked)
                 .trouble()
-                .filter(why -> chain.hasRpc())
+                .filter(_ -> chain.hasRpc())
                 .map(why ->
                         "could not check for signatures from " + address + " on chain " + key.chainId() + ": " + why);
     }
@@ -82,7 +82,7 @@ public final class ChainGuards {
         OpenVotes votes = chain.openVotes();
         return votes.trouble()
                 .or(() -> new Evidence.Absent<>(votes.readAt()).asOf(asked).trouble())
-                .filter(why -> chain.hasRpc());
+                .filter(_ -> chain.hasRpc());
     }
 
     private static boolean isAbove(SeenVote vote, Authorship author, HeightRoundStep mark) {
@@ -102,7 +102,7 @@ public final class ChainGuards {
                 .or(() -> chain.validators()
                         .found()
                         .filter(set -> set.needs(List.of(address)))
-                        .map(set -> new HaltWarning(
+                        .map(_ -> new HaltWarning(
                                 "this validator has a third of the voting power or more, so chain "
                                         + key.chainId() + " cannot reach " + mark.asMark()
                                         + " without its votes. If you set this mark, the chain halts.",

@@ -197,7 +197,7 @@ public final class Claims {
 
     /** The height is asked for while the old signer still runs. The confirmation covers that signer's later votes. */
     private void fromHeight(Optional<Long> stated) {
-        proposal.announced = stated.filter(any -> intent.stated().contains(Statement.NO_STATE_FILE))
+        proposal.announced = stated.filter(_ -> intent.stated().contains(Statement.NO_STATE_FILE))
                 .map(height -> height + 1);
         if (isTakenOver()) {
             // A leader of 0.4.0 takes the lift as a command of its own, before which a run can be interrupted.
@@ -236,7 +236,7 @@ public final class Claims {
                         intent.replies().values().stream().map(PlanRequest.Reply::shown))
                 .reduce(0L, Math::max);
         return Optional.of(HeightRoundStep.endOf(shown))
-                .filter(any -> searchesCommits && shown > 0)
+                .filter(_ -> searchesCommits && shown > 0)
                 .flatMap(proposal.guards::signatureAbove)
                 .map(found -> found.at().height())
                 .orElse(shown);

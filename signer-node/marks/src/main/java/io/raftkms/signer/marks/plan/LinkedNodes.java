@@ -114,7 +114,7 @@ public record LinkedNodes(List<String> names, int count) {
     /** A unix socket or a loopback address leads to another node on each host. A pinned id changes with a node's start. */
     private static String seenFrom(String host, String address) {
         return SocketAddressText.parse(address.replaceFirst("^(tcp|noise)://([^@]*@)?", ""))
-                .filter(node -> !address.startsWith("unix://"))
+                .filter(_ -> !address.startsWith("unix://"))
                 .map(node -> SocketAddressText.isLoopback(node.host()) || SocketAddressText.isEveryAddress(node.host())
                         ? node + on(host)
                         : node.toString())

@@ -23,7 +23,7 @@ final class LowerBound {
 
     static HeightRoundStep lift(Proposal proposal, HeightRoundStep mark) {
         return above(proposal, mark)
-                .filter(shown -> !proposal.has(Statement.IGNORE_HIGHER_STATE))
+                .filter(_ -> !proposal.has(Statement.IGNORE_HIGHER_STATE))
                 .map(ShownPosition::at)
                 .orElse(mark);
     }
@@ -34,7 +34,7 @@ final class LowerBound {
                 && proposal.after().filter(KeyState::lacksStateFile).isEmpty();
         Stream<HeightRoundStep> marks = proposal.enters() || getsFile
                 ? proposal.states().stream().map(KeyState::mark)
-                : Stream.of(proposal.mark()).filter(any -> proposal.opens());
+                : Stream.of(proposal.mark()).filter(_ -> proposal.opens());
         // A lift must not close the height that a script is about to open.
         Stream<HeightRoundStep> announced = Stream.of(proposal.requested)
                 .filter(mark -> proposal.announced.isPresent()

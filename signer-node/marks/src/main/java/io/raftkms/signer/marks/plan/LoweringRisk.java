@@ -89,7 +89,7 @@ public final class LoweringRisk {
                                 .filter(Enrolment.Floor.class::isInstance)
                                 .map(Enrolment::mark),
                         key.seal().stream().map(Seal::at),
-                        Stream.of(key.mark()).filter(mark -> markIsSigned))
+                        Stream.of(key.mark()).filter(_ -> markIsSigned))
                 .flatMap(positions -> positions);
     }
 

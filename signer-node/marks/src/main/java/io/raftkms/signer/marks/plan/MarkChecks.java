@@ -44,14 +44,14 @@ final class MarkChecks {
         if (proposal.commands().stream().anyMatch(Command.Unseal.class::isInstance)) {
             proposal.facts
                     .remoteLeader()
-                    .filter(any -> !proposal.intent.isDryRun())
+                    .filter(_ -> !proposal.intent.isDryRun())
                     .ifPresent(leader -> findings.add(new Finding.RemoteUnsealing(leader)));
             KeyState sealed = proposal.before.orElseThrow();
             proposal.file
                     .filter(file -> file.mayBeExportOf(sealed)
                             || file.enrolment().mark().equals(sealed.mark())
                             || (file.isEmpty() && sealed.mark().height() == 0))
-                    .ifPresent(file -> findings.add(new Finding.FileAtSeal()));
+                    .ifPresent(_ -> findings.add(new Finding.FileAtSeal()));
         }
         return findings;
     }
@@ -134,7 +134,7 @@ final class MarkChecks {
                 }
                 proposal.guards
                         .whyVotesAreUnread()
-                        .filter(why -> !atHalt && proposal.unchecked.isEmpty())
+                        .filter(_ -> !atHalt && proposal.unchecked.isEmpty())
                         .ifPresent(why -> proposal.say("note: could not check the newest votes on chain "
                                 + proposal.key.chainId() + ": " + why));
             }
@@ -155,7 +155,7 @@ final class MarkChecks {
                 .filter(shown -> proposal.enters()
                         && shown.at().equals(proposal.mark())
                         && shown.at().height() - requested > NEAR)
-                .filter(shown -> proposal.source == Proposal.Source.HEIGHT)
+                .filter(_ -> proposal.source == Proposal.Source.HEIGHT)
                 .ifPresent(shown -> findings.add(new Finding.LiftedFarAbove(shown)));
         // The home refuses a mark below its record, which can be ahead of the chain.
         long recorded = Math.max(
@@ -183,7 +183,7 @@ final class MarkChecks {
                         : proposal.guards.haltedAt().map(first -> first - 1));
         boolean proven = proposal.file.filter(ChosenFile::provesItsPosition).isPresent();
         if (proposal.rpcHeight().isPresent()) {
-            return newest.filter(any -> !isSignedAfterNewestBlock(proposal))
+            return newest.filter(_ -> !isSignedAfterNewestBlock(proposal))
                     .map(height -> new Finding.FarAboveChain(height, true));
         }
         if (proven || proposal.facts.observed().isPresent() || proposal.source == Proposal.Source.INHERITED) {

@@ -59,7 +59,7 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
      * height at which the key would sign first, that height is the open one.
      */
     public Optional<Vote> highestFor(HeightRoundStep mark) {
-        return newest.orElse(-1) >= heightAfter(mark) ? highestAt(height -> false) : highestAtHalt(mark);
+        return newest.orElse(-1) >= heightAfter(mark) ? highestAt(_ -> false) : highestAtHalt(mark);
     }
 
     /** The highest vote that counts, if the operator says that the chain waits right above this position. */

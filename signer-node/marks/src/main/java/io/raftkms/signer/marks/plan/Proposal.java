@@ -254,8 +254,8 @@ final class Proposal {
 
     Planned planned(Plan plan, Optional<Planned.Open> open) {
         Optional<Observation> observation = Optional.of(plan)
-                .filter(any -> plan instanceof Gate.Cleared && source.replacesMark())
-                .map(cleared -> new Observation(
+                .filter(_ -> plan instanceof Gate.Cleared && source.replacesMark())
+                .map(_ -> new Observation(
                         hasRpc(),
                         Math.max(newest, rpcHeight().orElse(0L)),
                         LedgerReport.Mark.of(floor()),
@@ -296,7 +296,7 @@ final class Proposal {
     }
 
     private EnrolmentReport done(String action, boolean already) {
-        String note = file.filter(any -> !steps.isEmpty()).map(ChosenFile::note).orElse(null);
+        String note = file.filter(_ -> !steps.isEmpty()).map(ChosenFile::note).orElse(null);
         return EnrolmentReport.done(
                         key, mark(), action, already, file.map(ChosenFile::kind).orElse(null), note)
                 .with(Remarks.onResult(this));

@@ -52,7 +52,7 @@ final class Remarks {
         return Optional.of("the key may have voted above this mark, so it signs only after new blocks."
                         + " If the chain waits for this validator, start the node, and run `"
                         + Remedy.named("state raise") + "` with the same options and --chain-waits")
-                .filter(any -> untrusted);
+                .filter(_ -> untrusted);
     }
 
     private static void onTakeOver(Proposal proposal) {

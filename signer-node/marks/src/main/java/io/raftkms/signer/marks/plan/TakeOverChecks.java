@@ -167,7 +167,7 @@ final class TakeOverChecks {
         Stream<HeightRoundStep> shown = proposal
                 .facts
                 .shown()
-                .filter(any -> !proposal.has(Statement.IGNORE_HIGHER_STATE))
+                .filter(_ -> !proposal.has(Statement.IGNORE_HIGHER_STATE))
                 .map(ShownPosition::at)
                 .stream();
         return Stream.concat(ofHome, shown)

@@ -46,7 +46,7 @@ final class WaitingChain {
 
     /** A chain that has gone on since an earlier run imported the file no longer waits, and nothing is left to do. */
     void openAfterFile(HeightRoundStep file) {
-        Optional<KeyState> imported = proposal.before.filter(any -> !proposal.changes());
+        Optional<KeyState> imported = proposal.before.filter(_ -> !proposal.changes());
         open(Optional.empty());
         imported.flatMap(key -> whyItWentOn(key, file)).ifPresent(why -> {
             proposal.say("note: the file is imported, and " + why);
@@ -61,8 +61,8 @@ final class WaitingChain {
         boolean settled = key.doubt().stream().allMatch(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN);
         Optional<String> contradiction = proposal.opening.flatMap(Proposal.Opening::contradiction);
         return contradiction.isPresent()
-                ? contradiction.filter(any -> signed || settled || intent.stage() == Stage.REPETITION)
-                : proposal.refusedStep().filter(any -> signed).flatMap(Rehearsal::refusal);
+                ? contradiction.filter(_ -> signed || settled || intent.stage() == Stage.REPETITION)
+                : proposal.refusedStep().filter(_ -> signed).flatMap(Rehearsal::refusal);
     }
 
     /** Lets the key sign right above a floor, or above its mark and a shown position in the same height. */
@@ -226,7 +226,7 @@ final class WaitingChain {
         }
         Optional<String> unread = proposal.guards
                 .whyVotesAreUnread()
-                .filter(why -> answeringNode().isPresent());
+                .filter(_ -> answeringNode().isPresent());
         if (unread.isPresent()) {
             return new Ground.Missing(
                     Ground.Gap.VOTES_HIDDEN,
@@ -235,7 +235,7 @@ final class WaitingChain {
         boolean allRead = facts.chain().openVotes().doubts(floor, linked).isEmpty();
         Optional<HeightRoundStep> file = givenFile().isPresent()
                 ? givenFile().filter(at -> !isOutdated(at))
-                : stateInLedger(floor).filter(at -> allRead);
+                : stateInLedger(floor).filter(_ -> allRead);
         Optional<Ground> byFile =
                 file.flatMap(at -> rule.byStateFile(at, proposal.after().orElseThrow()));
         if (byFile.isPresent()) {

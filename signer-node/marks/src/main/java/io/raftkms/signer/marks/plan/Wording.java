@@ -247,7 +247,7 @@ final class Wording {
                     Finding.HeightOfNode _,
                     Finding.HaltUnconfirmed _ -> Advice.NONE;
         };
-        return Optional.of(advice).filter(any -> !advice.equals(Advice.NONE));
+        return Optional.of(advice).filter(_ -> !advice.equals(Advice.NONE));
     }
 
     /** What the operator must know before typing the height of a chain that RPC cannot confirm. */

@@ -152,7 +152,7 @@ final class AnswerFilter {
                 sinceToken = 0;
                 take(token, in.getParsingContext());
             }
-        } catch (JsonProcessingException malformed) {
+        } catch (JsonProcessingException _) {
             place = Place.MALFORMED;
         }
     }

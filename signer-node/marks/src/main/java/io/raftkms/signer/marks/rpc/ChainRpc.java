@@ -117,7 +117,7 @@ public final class ChainRpc {
                         preferred = other;
                         return commit;
                     }
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     // The unfinished commit has to do.
                 }
             }
@@ -135,7 +135,7 @@ public final class ChainRpc {
             NodeStatus now = status();
             boolean pruned = height < now.earliest() && now.earliest() <= now.height();
             return pruned ? OptionalLong.of(now.earliest()) : OptionalLong.empty();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }

@@ -48,7 +48,7 @@ public final class ChainSignatures {
                 .flatMap(found -> found.vote(key.chainId())
                         .at()
                         .filter(at -> at.compareTo(mark) > 0)
-                        .filter(at -> isAggregated(found) || verifies(found)));
+                        .filter(_ -> isAggregated(found) || verifies(found)));
     }
 
     /** Whether the commit lists a precommit of the key in an aggregate, so that the node could have invented it. */

@@ -38,7 +38,7 @@ public final class CommitSequence {
                 if (commit.isFinal()) {
                     return commit;
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 readsEarly = false;
                 early.clear();
             }

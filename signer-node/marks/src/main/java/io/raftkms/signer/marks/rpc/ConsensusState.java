@@ -51,7 +51,7 @@ public record ConsensusState(long height, int round, int step, String proposer, 
 
     /** @param addresses upper-case hex */
     Stream<String> votersAmong(Set<String> addresses) {
-        return votersAmong(addresses, vote -> true);
+        return votersAmong(addresses, _ -> true);
     }
 
     Stream<String> votersAmong(Set<String> addresses, Predicate<Vote> counts) {

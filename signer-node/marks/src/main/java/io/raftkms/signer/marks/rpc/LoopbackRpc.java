@@ -41,8 +41,8 @@ public final class LoopbackRpc {
         if (question.method() != RpcMethod.COMMIT || !chainId.equals(CHAINS.get(node))) {
             return afterStatus(node, chainId, question);
         }
-        return commit(node, chainId, question, other -> afterStatus(node, chainId, question))
-                .whenComplete((reply, failure) -> {
+        return commit(node, chainId, question, _ -> afterStatus(node, chainId, question))
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         CHAINS.remove(node);
                     }
@@ -66,7 +66,7 @@ public final class LoopbackRpc {
             }
             return question.height() > 0
                     ? get(node, question, Spelling.PLAIN)
-                    : pastCache(node, question, answer -> true)
+                    : pastCache(node, question, _ -> true)
                             .thenCompose(fresh -> fresh.map(CompletableFuture::completedFuture)
                                     .orElseGet(() -> get(node, question, Spelling.PLAIN)));
         });
@@ -81,7 +81,7 @@ public final class LoopbackRpc {
                 return NodeAnswer.read("the node", plain, isFinal)
                         ? CompletableFuture.completedFuture(plain)
                         : pastCache(node, question, isFinal).thenApply(fresh -> fresh.orElse(plain));
-            } catch (IOException noCommit) {
+            } catch (IOException _) {
                 return otherwise.apply(plain);
             }
         });
@@ -95,19 +95,19 @@ public final class LoopbackRpc {
                         ? CompletableFuture.completedFuture(Optional.of(unique))
                         : get(node, question, Spelling.PADDED)
                                 .thenApply(padded -> Optional.of(padded).filter(reply -> holds(reply, usable))))
-                .exceptionally(refused -> Optional.empty());
+                .exceptionally(_ -> Optional.empty());
     }
 
     private static boolean holds(RpcReply reply, NodeAnswer.Reading<Boolean> test) {
         try {
             return NodeAnswer.read("the node", reply, test);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return false;
         }
     }
 
     private static CompletableFuture<RpcReply> get(URI node, RpcQuestion question, Spelling spelling) {
-        return NodeHttp.get(HTTP, node, spelling.of(question), CALL, head -> {});
+        return NodeHttp.get(HTTP, node, spelling.of(question), CALL, _ -> {});
     }
 
     private static Optional<IOException> whyNotOf(String chainId, RpcReply status) {

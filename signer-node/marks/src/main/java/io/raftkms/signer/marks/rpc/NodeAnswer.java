@@ -100,7 +100,7 @@ record NodeAnswer(JsonNode result) {
         try (JsonParser parser = limits.createParser(body)) {
             JsonNode tree = Json.LENIENT.readTree(parser);
             return Optional.of(Network.toStockAnswer(tree == null ? MissingNode.getInstance() : tree));
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

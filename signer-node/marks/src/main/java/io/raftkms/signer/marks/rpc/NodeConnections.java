@@ -60,7 +60,7 @@ final class NodeConnections {
         CompletableFuture<Boolean> silent = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, limit.toNanos() / PARTS_OF_A_CALL, TimeUnit.NANOSECONDS);
         CompletableFuture<RpcReply> first = call(client(), base, path, limit, rate, () -> silent.complete(false))
-                .whenComplete((reply, failure) -> silent.complete(false));
+                .whenComplete((_, _) -> silent.complete(false));
         return silent.thenComposeAsync(
                 again -> {
                     Duration left = limit.minusNanos(System.nanoTime() - beganNanos);
@@ -85,8 +85,8 @@ final class NodeConnections {
     /** The earlier reply. If both calls fail, the reason is that of the first, which names the whole time limit. */
     private static CompletableFuture<RpcReply> either(
             CompletableFuture<RpcReply> first, CompletableFuture<RpcReply> second) {
-        return first.exceptionallyCompose(failure -> second.exceptionallyCompose(too -> first))
-                .applyToEither(second.exceptionallyCompose(failure -> first), reply -> reply);
+        return first.exceptionallyCompose(_ -> second.exceptionallyCompose(_ -> first))
+                .applyToEither(second.exceptionallyCompose(_ -> first), reply -> reply);
     }
 
     private synchronized HttpClient client() {

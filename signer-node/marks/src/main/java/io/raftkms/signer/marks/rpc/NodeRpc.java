@@ -96,7 +96,7 @@ public final class NodeRpc {
         this.name = node.toString();
         this.relayed = true;
         this.limit = limit;
-        this.way = (question, spelling, left) -> relays.ask(node, chainId, question, left);
+        this.way = (question, _, left) -> relays.ask(node, chainId, question, left);
     }
 
     /**
@@ -163,7 +163,7 @@ public final class NodeRpc {
             return Optional.empty();
         }
         return Optional.of(way.call(commitAt(height), Spelling.PLAIN, limit)
-                .whenComplete((reply, failure) -> early.release())
+                .whenComplete((_, _) -> early.release())
                 .thenCompose(reply -> reply.body().length <= LargeAnswers.BYTES
                         ? CompletableFuture.completedFuture(reply)
                         : CompletableFuture.failedFuture(new IOException("the commit is too large to hold"))));
@@ -281,7 +281,7 @@ public final class NodeRpc {
     /** See {@link NodeAnswer#stateValue}. */
     Optional<StateValue> stateValue(RpcQuestion question, long newest) throws IOException, InterruptedException {
         return last(await(
-                new Inquiry<>(way, question, Inquiry.UNIQUE_FIRST, answer -> answer.stateValue(newest), any -> true)
+                new Inquiry<>(way, question, Inquiry.UNIQUE_FIRST, answer -> answer.stateValue(newest), _ -> true)
                         .within(limit)));
     }
 

@@ -190,7 +190,7 @@ final class NodeSocket implements AutoCloseable {
     public void close() {
         try {
             plain.close();
-        } catch (IOException alreadyBroken) {
+        } catch (IOException _) {
             // There is nothing else to release.
         }
     }

@@ -81,7 +81,7 @@ public record Precommit(
                     blockTime,
                     ByteString.copyFrom(signature),
                     stockFlag != flag));
-        } catch (IllegalArgumentException | DateTimeException malformed) {
+        } catch (IllegalArgumentException | DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -103,7 +103,7 @@ public record Precommit(
     static Optional<BlockId> readableBlockId(JsonNode parent) {
         try {
             return Optional.of(blockId(parent.path("block_id")));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -172,7 +172,7 @@ public final class ProposalEvents implements AutoCloseable {
             return height < 1 || round < 0 || id.isNil()
                     ? Optional.empty()
                     : Optional.of(new Proposed(height, round, id));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

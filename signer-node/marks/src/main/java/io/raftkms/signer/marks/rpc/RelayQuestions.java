@@ -96,7 +96,7 @@ public final class RelayQuestions implements RelayedRpc {
         Call call;
         try {
             call = RelayMessages.readCall(request);
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException _) {
             return CompletableFuture.completedFuture(NOTHING);
         }
         return switch (call) {
@@ -131,7 +131,7 @@ public final class RelayQuestions implements RelayedRpc {
         box.fetch = fetch;
         box.fetchedNanos = nanoTime.getAsLong();
         box.deliver();
-        CompletableFuture<byte[]> unused = fetch.whenComplete((bytes, cancelled) -> {
+        CompletableFuture<byte[]> unused = fetch.whenComplete((_, cancelled) -> {
             if (cancelled != null) {
                 close(box);
             }
@@ -146,7 +146,7 @@ public final class RelayQuestions implements RelayedRpc {
     }
 
     private Mailbox add(Mailbox box) {
-        List<Mailbox> copies = byRelay.computeIfAbsent(box.caller.name(), name -> new ArrayList<>());
+        List<Mailbox> copies = byRelay.computeIfAbsent(box.caller.name(), _ -> new ArrayList<>());
         copies.add(box);
         if (copies.size() > MOST_MAILBOXES) {
             close(copies.getFirst());

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface RelayedRpc {
     /** For a reader that has no relays. */
-    RelayedRpc NONE = (node, chainId, question, limit) ->
+    RelayedRpc NONE = (_, _, _, _) ->
             CompletableFuture.failedFuture(new IOException("no relay is available"));
 
     /** Completes within the limit. Fails with an {@link IOException} whose message says why. */

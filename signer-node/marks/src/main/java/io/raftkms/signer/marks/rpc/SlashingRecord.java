@@ -68,7 +68,7 @@ public record SlashingRecord(
             }
             boolean consumer = isConsumer(rpc, newest);
             return Optional.of(record.with(consumer ? Optional.empty() : isJailed(rpc, address, newest), consumer));
-        } catch (UndecodableMessageException | IllegalArgumentException otherFormat) {
+        } catch (UndecodableMessageException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -108,7 +108,7 @@ public record SlashingRecord(
     private static boolean isConsumer(ChainRpc rpc, long newest) throws InterruptedException {
         try {
             return rpc.stateValue(CONSUMER_PORT, newest).isPresent();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -60,7 +60,7 @@ public final class Turns implements Executor {
                 task.run();
                 limited.complete(true);
             });
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             // The process is stopping.
         }
     }

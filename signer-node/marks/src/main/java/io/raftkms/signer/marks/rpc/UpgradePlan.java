@@ -34,7 +34,7 @@ public record UpgradePlan(String name, long height) {
             return height > 0 && height <= SlashingRecord.MOST
                     ? Optional.of(new UpgradePlan(Fields.bytes(plan, 1).toStringUtf8(), height))
                     : Optional.empty();
-        } catch (UndecodableMessageException otherFormat) {
+        } catch (UndecodableMessageException _) {
             return Optional.empty();
         }
     }
