@@ -130,8 +130,8 @@ final class LedgerApply {
                 yield new Transition(state.with(next), answer, Optional.of(move));
             }
             case Decision.Reuse _ -> noMove(state, answer);
-            case Decision.Refuse(RefusalReason reason, _) ->
-                noMove(afterRefusal(state, version, command, before.get(), reason, index), answer);
+            case Decision.Refuse refuse ->
+                noMove(afterRefusal(state, version, command, before.get(), refuse.reason(), index), answer);
         };
     }
 

@@ -99,7 +99,7 @@ final class OpenHeightRule {
             return WITHOUT_RPC;
         }
         String unchecked = switch (hear(chain.openVotes())) {
-            case Ground.Missing(_, String observed) -> observed;
+            case Ground.Missing missing -> missing.observed();
             case Ground.NetworkHeard _, Ground.StateFile _, Ground.OperatorsWord _, Ground.Settled _ ->
                 "the nodes were read only once, so a vote may still be on its way to them";
         };

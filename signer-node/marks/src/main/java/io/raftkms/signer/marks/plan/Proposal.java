@@ -276,9 +276,9 @@ final class Proposal {
                 : steps.getFirst().answer();
         return Optional.of(
                 switch (first) {
-                    case Answer.Enrolled(_, boolean already) -> done(EnrolmentReport.ENROL, already);
+                    case Answer.Enrolled enrolled -> done(EnrolmentReport.ENROL, enrolled.already());
                     case Answer.Unsealed _ -> done(EnrolmentReport.UNSEAL, false);
-                    case Answer.Raised(_, boolean already) -> done(EnrolmentReport.RAISE, already);
+                    case Answer.Raised raised -> done(EnrolmentReport.RAISE, raised.already());
                     case Answer.Done _,
                             Answer.Decided _,
                             Answer.Guessed _,

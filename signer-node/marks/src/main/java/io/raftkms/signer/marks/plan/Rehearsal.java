@@ -31,8 +31,8 @@ public record Rehearsal(Command command, Answer answer, LedgerState next) {
     /** The ledger's reason, if this answer is a refusal. */
     public static Optional<String> refusal(Answer answer) {
         return switch (answer) {
-            case Answer.EnrolmentRefused(String reason, _) -> Optional.of(reason);
-            case Answer.Refused(String reason, _) -> Optional.of(reason);
+            case Answer.EnrolmentRefused refused -> Optional.of(refused.reason());
+            case Answer.Refused refused -> Optional.of(refused.reason());
             case Answer.Done _,
                     Answer.Decided _,
                     Answer.Guessed _,
