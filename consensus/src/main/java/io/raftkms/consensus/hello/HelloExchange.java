@@ -380,28 +380,29 @@ public final class HelloExchange implements AutoCloseable {
         ended = true;
     }
 
-    /// The next step of an unformed member, computed as a pure function of one round of answers. A _count_ lists the
-    /// founding members with the first start id of each member's data directory. Decision 0035 explains why formation
-    /// takes two steps.
+    /// The next step of an unformed member, computed as a pure function of one round of answers. A _count_ lists
+    /// the founding members with the first start id of each member's data directory. Decision 0035 explains why
+    /// formation takes two steps.
     ///
     /// Local state and answers:
     ///
-    /// | # | answers                                                 | step                                           |
-    /// |---|---------------------------------------------------------|------------------------------------------------|
-    /// | 1 | a formed member has counted this data directory         | form with that member's count                  |
-    /// | 2 | more than half of the other voters accept this member   | form without a count                           |
-    /// |   | as joining                                              |                                                |
-    /// | 3 | this member was created to join                         | wait: it takes no part in the formation        |
-    /// | 4 | not all others have answered                            | wait                                           |
-    /// | 5 | one of them is formed (and did not count this member)   | wait: it will refuse this member, or the       |
-    /// |   |                                                         | membership will show whether this member joins |
-    /// | 6 | all are unformed; this member's count does not match    | count again, ask again                         |
-    /// |   | exactly these data directories                          |                                                |
-    /// | 7 | all are unformed and report the same count              | form with that count                           |
-    /// | 8 | all are unformed; some do not report the same count yet | wait                                           |
+    /// | # | answers                                                 | step                                     |
+    /// |---|---------------------------------------------------------|------------------------------------------|
+    /// | 1 | a formed member has counted this data directory         | form with that member's count            |
+    /// | 2 | more than half of the other voters accept this member   | form without a count                     |
+    /// |   | as joining                                              |                                          |
+    /// | 3 | this member was created to join                         | wait: it takes no part in the formation  |
+    /// | 4 | not all others have answered                            | wait                                     |
+    /// | 5 | one of them is formed (and did not count this member)   | wait: it will refuse this member, or the |
+    /// |   |                                                         | membership will show whether this member |
+    /// |   |                                                         | joins                                    |
+    /// | 6 | all are unformed; this member's count does not match    | count again, ask again                   |
+    /// |   | exactly these data directories                          |                                          |
+    /// | 7 | all are unformed and report the same count              | form with that count                     |
+    /// | 8 | all are unformed; some do not report the same count yet | wait                                     |
     ///
-    /// "All" excludes members that were created to join. It includes listeners, because they too start with an empty
-    /// disk only once.
+    /// "All" excludes members that were created to join. It includes listeners, because they too start with an
+    /// empty disk only once.
     sealed interface FormationStep {
         /** Keep asking. */
         record Wait() implements FormationStep {}
