@@ -97,7 +97,8 @@ public final class HelloAnswers {
                 evidence.accepted(told, place);
                 yield verdict;
             }
-            case HelloVerdict.AcceptUnlessPreviousStartRuns(boolean joins) when olderIsGone -> {
+            case HelloVerdict.AcceptUnlessPreviousStartRuns(boolean joins)
+            when olderIsGone -> {
                 evidence.accepted(told, place);
                 yield new HelloVerdict.Accept(joins);
             }

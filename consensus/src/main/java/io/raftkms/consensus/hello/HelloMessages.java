@@ -102,7 +102,8 @@ public final class HelloMessages {
             case HelloVerdict.Accept(boolean joins) ->
                 wire.setAccept(AcceptRecord.newBuilder().setJoins(joins));
             case HelloVerdict.Refuse(HelloReason reason, String evidence) ->
-                wire.setRefuse(RefuseRecord.newBuilder().setReason(reason.number()).setEvidence(evidence));
+                wire.setRefuse(
+                        RefuseRecord.newBuilder().setReason(reason.number()).setEvidence(evidence));
             case HelloVerdict.NotYet _, HelloVerdict.AcceptUnlessPreviousStartRuns _ ->
                 wire.setNotYet(NotYetRecord.getDefaultInstance());
         }

@@ -113,15 +113,11 @@ public final class PeerPort implements AutoCloseable {
                 .addMethod(
                         PeerMethods.HELLO,
                         ServerCalls.asyncUnaryCall(answering(
-                                CallerInterceptor.CALLER,
-                                (caller, bytes, _) -> hello.apply(caller, bytes),
-                                executor)))
+                                CallerInterceptor.CALLER, (caller, bytes, _) -> hello.apply(caller, bytes), executor)))
                 .addMethod(
                         PeerMethods.WELCOME,
                         ServerCalls.asyncUnaryCall(answering(
-                                CallerInterceptor.CALLER,
-                                (caller, _, _) -> handler.welcome(caller),
-                                executor)))
+                                CallerInterceptor.CALLER, (caller, _, _) -> handler.welcome(caller), executor)))
                 .addMethod(
                         PeerMethods.TRUST,
                         ServerCalls.asyncUnaryCall(answering(CallerInterceptor.CALLER, report, executor)))

@@ -224,9 +224,8 @@ final class WaitingChain {
         if (intent.has(Statement.IGNORE_RPC)) {
             return rule.byOperatorsWord();
         }
-        Optional<String> unread = proposal.guards
-                .whyVotesAreUnread()
-                .filter(_ -> answeringNode().isPresent());
+        Optional<String> unread =
+                proposal.guards.whyVotesAreUnread().filter(_ -> answeringNode().isPresent());
         if (unread.isPresent()) {
             return new Ground.Missing(
                     Ground.Gap.VOTES_HIDDEN,

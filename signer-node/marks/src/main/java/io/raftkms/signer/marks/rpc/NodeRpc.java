@@ -280,8 +280,8 @@ public final class NodeRpc {
 
     /** See {@link NodeAnswer#stateValue}. */
     Optional<StateValue> stateValue(RpcQuestion question, long newest) throws IOException, InterruptedException {
-        return last(await(
-                new Inquiry<>(way, question, Inquiry.UNIQUE_FIRST, answer -> answer.stateValue(newest), _ -> true)
+        return last(
+                await(new Inquiry<>(way, question, Inquiry.UNIQUE_FIRST, answer -> answer.stateValue(newest), _ -> true)
                         .within(limit)));
     }
 

@@ -9,8 +9,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface RelayedRpc {
     /** For a reader that has no relays. */
-    RelayedRpc NONE = (_, _, _, _) ->
-            CompletableFuture.failedFuture(new IOException("no relay is available"));
+    RelayedRpc NONE = (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no relay is available"));
 
     /** Completes within the limit. Fails with an {@link IOException} whose message says why. */
     CompletableFuture<RpcReply> ask(RelayPort node, String chainId, RpcQuestion question, Duration limit);
