@@ -37,14 +37,14 @@ public final class FreePorts {
     }
 
     public static int take() {
-        return take(1).get(0);
+        return take(1).getFirst();
     }
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -37,21 +37,17 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Submits commands to the Raft server of this process. Each submission has a new call id, under a client id that is
- * generated at startup. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
- * whether two requests are the same.
- *
- * <table>
- *   <caption>Outcomes</caption>
- *   <tr><th>result from Ratis<th>{@link Submission}
- *   <tr><td>(not asked: this member is still replaying its log after a restart)<td>no outcome, never appended
- *   <tr><td>success<td>applied, with the ledger's answer
- *   <tr><td>any error before the entry was passed to the log<td>no outcome, never appended
- *   <tr><td>any later error (stepped down, closing)<td>no outcome
- *   <tr><td>no reply in time<td>no outcome
- * </table>
- */
+/// Submits commands to the Raft server of this process. Each submission has a new call id, under a client id that is
+/// generated at startup. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
+/// whether two requests are the same.
+///
+/// | result from Ratis                                                   | [Submission]                      |
+/// |---------------------------------------------------------------------|-----------------------------------|
+/// | (not asked: this member is still replaying its log after a restart) | no outcome, never appended        |
+/// | success                                                             | applied, with the ledger's answer |
+/// | any error before the entry was passed to the log                    | no outcome, never appended        |
+/// | any later error (stepped down, closing)                             | no outcome                        |
+/// | no reply in time                                                    | no outcome                        |
 final class InProcessSubmission {
     private static final Logger LOG = LoggerFactory.getLogger(InProcessSubmission.class);
     private static final Submission.NoOutcome BEHIND =
@@ -111,8 +107,28 @@ final class InProcessSubmission {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
                     "the command needs log version " + command.firstVersion(), Optional.empty(), true));
         }
-        boolean forSignature = command instanceof Command.Reserve || command instanceof Command.Guess;
+        boolean forSignature = isForSignature(command);
         return submit(CommandCodec.encode(new Entry(now, command)), forSignature);
+    }
+
+    private static boolean isForSignature(Command command) {
+        return switch (command) {
+            case Command.Reserve _, Command.Guess _ -> true;
+            case Command.Noop _,
+                    Command.Return _,
+                    Command.Enrol _,
+                    Command.Raise _,
+                    Command.Lower _,
+                    Command.Confirm _,
+                    Command.Distrust _,
+                    Command.Define _,
+                    Command.Rotate _,
+                    Command.Seal _,
+                    Command.Unseal _,
+                    Command.Pause _,
+                    Command.Resume _,
+                    Command.FinalizeUpgrade _ -> false;
+        };
     }
 
     CompletableFuture<Submission> submit(byte[] entry, boolean onApplyingThread) {
@@ -199,7 +215,7 @@ final class InProcessSubmission {
     private void complete(Runnable completion) {
         try {
             executor.execute(completion);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             completion.run();
         }
     }

@@ -225,7 +225,7 @@ public final class HelloExchange implements AutoCloseable {
         if (reply.verdict() instanceof HelloVerdict.Refuse refusal) {
             answers.remove(other);
             refusals.put(other, refusal);
-            long since = refusedSince.computeIfAbsent(other, one -> nanoTime.getAsLong());
+            long since = refusedSince.computeIfAbsent(other, _ -> nanoTime.getAsLong());
             boolean over = nanoTime.getAsLong() - since >= patience.toNanos();
             return refusal.reason().isTemporary() && !over ? Optional.empty() : Optional.of(refusal);
         }
@@ -276,21 +276,22 @@ public final class HelloExchange implements AutoCloseable {
         if (file.formed() || !refusals.isEmpty()) {
             return;
         }
-        FormationStep step = FormationStep.of(file, self.get().joins(), others, voters, answers);
-        if (step instanceof FormationStep.Count count) {
-            peers.updateDurably(now -> now.counting(count.count()));
-            answers.clear();
-            round++;
-            if (others.isEmpty()) {
-                form();
+        switch (FormationStep.of(file, self.get().joins(), others, voters, answers)) {
+            case FormationStep.Wait _ -> {}
+            case FormationStep.Count(Map<MemberId, String> count) -> {
+                peers.updateDurably(now -> now.counting(count));
+                answers.clear();
+                round++;
+                if (others.isEmpty()) {
+                    form();
+                }
             }
-        } else if (step instanceof FormationStep.Form form) {
-            peers.updateDurably(now -> now.formedWith(form.count()));
-            LOG.info(
-                    "cluster formation complete{}",
-                    form.count().isEmpty()
-                            ? ": this member joins an existing cluster"
-                            : ": members " + form.count().keySet());
+            case FormationStep.Form(Map<MemberId, String> count) -> {
+                peers.updateDurably(now -> now.formedWith(count));
+                LOG.info(
+                        "cluster formation complete{}",
+                        count.isEmpty() ? ": this member joins an existing cluster" : ": members " + count.keySet());
+            }
         }
     }
 
@@ -333,7 +334,7 @@ public final class HelloExchange implements AutoCloseable {
         }
         try {
             timer.schedule(() -> greet(other), pause, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("this member is shutting down");
         }
     }
@@ -379,29 +380,29 @@ public final class HelloExchange implements AutoCloseable {
         ended = true;
     }
 
-    /**
-     * The next step of an unformed member, computed as a pure function of one round of answers. A <i>count</i> lists
-     * the founding members with the first start id of each member's data directory. Decision 0035 explains why
-     * formation takes two steps.
-     *
-     * <table>
-     *   <caption>Local state and answers</caption>
-     *   <tr><th>answers<th>step
-     *   <tr><td>a formed member has counted this data directory<td>form with that member's count
-     *   <tr><td>more than half of the other voters accept this member as joining<td>form without a count
-     *   <tr><td>this member was created to join<td>wait: it takes no part in the formation
-     *   <tr><td>not all others have answered<td>wait
-     *   <tr><td>one of them is formed (and did not count this member)<td>wait: it will refuse this member, or the
-     *       membership will show whether this member joins
-     *   <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again,
-     *       ask again
-     *   <tr><td>all are unformed and report the same count<td>form with that count
-     *   <tr><td>all are unformed; some do not report the same count yet<td>wait
-     * </table>
-     *
-     * <p>"All" excludes members that were created to join. It includes listeners, because they too start with an empty
-     * disk only once.
-     */
+    /// The next step of an unformed member, computed as a pure function of one round of answers. A _count_ lists
+    /// the founding members with the first start id of each member's data directory. Decision 0035 explains why
+    /// formation takes two steps.
+    ///
+    /// Local state and answers:
+    ///
+    /// | # | answers                                                 | step                                     |
+    /// |---|---------------------------------------------------------|------------------------------------------|
+    /// | 1 | a formed member has counted this data directory         | form with that member's count            |
+    /// | 2 | more than half of the other voters accept this member   | form without a count                     |
+    /// |   | as joining                                              |                                          |
+    /// | 3 | this member was created to join                         | wait: it takes no part in the formation  |
+    /// | 4 | not all others have answered                            | wait                                     |
+    /// | 5 | one of them is formed (and did not count this member)   | wait: it will refuse this member, or the |
+    /// |   |                                                         | membership will show whether this member |
+    /// |   |                                                         | joins                                    |
+    /// | 6 | all are unformed; this member's count does not match    | count again, ask again                   |
+    /// |   | exactly these data directories                          |                                          |
+    /// | 7 | all are unformed and report the same count              | form with that count                     |
+    /// | 8 | all are unformed; some do not report the same count yet | wait                                     |
+    ///
+    /// "All" excludes members that were created to join. It includes listeners, because they too start with an
+    /// empty disk only once.
     sealed interface FormationStep {
         /** Keep asking. */
         record Wait() implements FormationStep {}

@@ -18,101 +18,99 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
-/**
- * Applies an entry to the ledger. The result depends only on state and entry.
- *
- * <table>
- *   <caption>Commands</caption>
- *   <tr><th>command<th>state<th>answer<th>change
- *   <tr><td>noop<td>any<td>done<td>none
- *   <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
- *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none, except that a request
- *       above an unconfirmed mark or beyond the jump limit is recorded as evidence of the chain's height, and that
- *       one below the mark's height can lower the trust level to {@link MarkTrust#NEXT_VOTE}
- *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark does not move
- *   <tr><td>guess<td>anything else<td>not taken<td>none
- *   <tr><td>return<td>that exact guess is open<td>returned<td>its bytes are no longer reserved
- *   <tr><td>return<td>anything else<td>nothing to return<td>none
- *   <tr><td>enroll<td>key sealed<td>refused<td>none
- *   <tr><td>enroll<td>key enrolled, equal values<td>already enrolled, with the current mark<td>none
- *   <tr><td>enroll<td>key enrolled, different values<td>refused<td>none
- *   <tr><td>enroll<td>floor whose bytes are for a different chain or position<td>refused<td>none
- *   <tr><td>enroll<td>ledger already has the maximum number of keys<td>refused<td>none
- *   <tr><td>enroll<td>key not enrolled<td>enrolled<td>adds the key with an unconfirmed first mark, paused if
- *       requested; without a state file, the trust level is {@link MarkTrust#WITHOUT_FILE}, and since version 5 that
- *       pause is {@link Pause#RECOVERY}
- *   <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
- *   <tr><td>rotate<td colspan=3>{@link Rotation}
- *   <tr><td>enroll, unseal, rotate<td>the key is also enrolled in its other form, which is not sealed or has a higher
- *       mark; see {@link TwinKeys}<td>refused<td>none
- *   <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
- *   <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
- *   <tr><td>resume<td>any<td>the keys<td>ends the pause and discards earlier evidence about the chain; the mark
- *       becomes unconfirmed if another signer was seen using the key
- *   <tr><td>define<td>the ledger has a version without definitions, or is full<td>refused<td>none
- *   <tr><td>define<td>the ledger already holds these bytes under this name<td>taken<td>none
- *   <tr><td>define<td>the command names the current definition as the one to replace<td>taken<td>the definition
- *   <tr><td>define<td>anything else<td>not taken<td>none
- *   <tr><td>finalize upgrade<td>entries already have that version<td>already upgraded<td>none
- *   <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; if the
- *       upgrade introduces unconfirmed marks, the marks of keys that have signed nothing here become unconfirmed
- *   <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
- * </table>
- *
- * <p>Unconfirmed marks ({@link Doubt}) require an entry of at least version
- * {@link KnownVersions#firstWithUnconfirmedMarks()}. Jumps and confirmations require a ledger of at least version
- * {@link KnownVersions#firstWithConfirmations()}.
- */
+/// Applies an entry to the ledger. The result depends only on state and entry.
+///
+/// | #  | command           | state                              | answer     | change                                |
+/// |----|-------------------|------------------------------------|------------|---------------------------------------|
+/// | 1  | noop              | any                                | done       | none                                  |
+/// | 2  | reserve           | [DoubleSignRule] says reserve      | decided:   | mark and reservation                  |
+/// |    |                   |                                    | reserve    |                                       |
+/// | 3  | reserve           | the rule says anything else        | decided:   | none, except that a request above an  |
+/// |    |                   |                                    | the rule's | unconfirmed mark or beyond the jump   |
+/// |    |                   |                                    | decision   | limit is recorded as evidence of the  |
+/// |    |                   |                                    |            | chain's height, and that one below    |
+/// |    |                   |                                    |            | the mark's height can lower the trust |
+/// |    |                   |                                    |            | level to [MarkTrust#NEXT_VOTE]        |
+/// | 4  | guess             | [DoubleSignRule#allowsGuess]       | guessed    | an open guess; the mark does not move |
+/// | 5  | guess             | anything else                      | not taken  | none                                  |
+/// | 6  | return            | that exact guess is open           | returned   | its bytes are no longer reserved      |
+/// | 7  | return            | anything else                      | nothing to | none                                  |
+/// |    |                   |                                    | return     |                                       |
+/// | 8  | enroll            | key sealed                         | refused    | none                                  |
+/// | 9  | enroll            | key enrolled, equal values         | already    | none                                  |
+/// |    |                   |                                    | enrolled,  |                                       |
+/// |    |                   |                                    | with the   |                                       |
+/// |    |                   |                                    | current    |                                       |
+/// |    |                   |                                    | mark       |                                       |
+/// | 10 | enroll            | key enrolled, different values     | refused    | none                                  |
+/// | 11 | enroll            | floor whose bytes are for a        | refused    | none                                  |
+/// |    |                   | different chain or position        |            |                                       |
+/// | 12 | enroll            | ledger already has the maximum     | refused    | none                                  |
+/// |    |                   | number of keys                     |            |                                       |
+/// | 13 | enroll            | key not enrolled                   | enrolled   | adds the key with an unconfirmed      |
+/// |    |                   |                                    |            | first mark, paused if requested;      |
+/// |    |                   |                                    |            | without a state file, the trust level |
+/// |    |                   |                                    |            | is [MarkTrust#WITHOUT_FILE], and      |
+/// |    |                   |                                    |            | since version 5 that pause is         |
+/// |    |                   |                                    |            | [Pause#RECOVERY]                      |
+/// | 14 | raise, lower,     | see [MarkCommands]                 |            |                                       |
+/// |    | seal, unseal,     |                                    |            |                                       |
+/// |    | confirm, distrust |                                    |            |                                       |
+/// | 15 | rotate            | see [Rotation]                     |            |                                       |
+/// | 16 | enroll, unseal,   | the key is also enrolled in its    | refused    | none                                  |
+/// |    | rotate            | other form, which is not sealed or |            |                                       |
+/// |    |                   | has a higher mark; see [TwinKeys]  |            |                                       |
+/// | 17 | pause, resume     | selection contains no key          | refused    | none                                  |
+/// | 18 | pause             | any                                | the keys   | the stricter of this pause and the    |
+/// |    |                   |                                    |            | existing one                          |
+/// | 19 | resume            | any                                | the keys   | ends the pause and discards earlier   |
+/// |    |                   |                                    |            | evidence about the chain; the mark    |
+/// |    |                   |                                    |            | becomes unconfirmed if another signer |
+/// |    |                   |                                    |            | was seen using the key                |
+/// | 20 | define            | the ledger has a version without   | refused    | none                                  |
+/// |    |                   | definitions, or is full            |            |                                       |
+/// | 21 | define            | the ledger already holds these     | taken      | none                                  |
+/// |    |                   | bytes under this name              |            |                                       |
+/// | 22 | define            | the command names the current      | taken      | the definition                        |
+/// |    |                   | definition as the one to replace   |            |                                       |
+/// | 23 | define            | anything else                      | not taken  | none                                  |
+/// | 24 | finalize upgrade  | entries already have that version  | already    | none                                  |
+/// |    |                   |                                    | upgraded   |                                       |
+/// | 25 | finalize upgrade  | entries have an earlier version    | upgraded   | version of new entries; if the        |
+/// |    |                   |                                    |            | upgrade introduces unconfirmed marks, |
+/// |    |                   |                                    |            | the marks of keys that have signed    |
+/// |    |                   |                                    |            | nothing here become unconfirmed       |
+/// | 26 | finalize upgrade  | entries have a later version       | refused    | none                                  |
+///
+/// Unconfirmed marks ([Doubt]) require an entry of at least version [KnownVersions#firstWithUnconfirmedMarks()]. Jumps
+/// and confirmations require a ledger of at least version [KnownVersions#firstWithConfirmations()].
 final class LedgerApply {
     private LedgerApply() {}
 
     static Transition apply(LedgerState state, Entry entry, long index) {
-        Command command = entry.command();
-        if (command instanceof Command.Reserve reserve) {
-            return reserve(state, entry.version(), reserve, index);
-        }
-        if (command instanceof Command.Guess guess) {
-            Optional<KeyState> taken = state.key(guess.key())
-                    .filter(key -> DoubleSignRule.allowsGuess(entry.version(), key, guess.reservation()))
-                    .map(key -> key.guessed(guess.guess(), guess.reservation()));
-            return noMove(taken.map(state::with).orElse(state), new Answer.Guessed(taken.isPresent()));
-        }
-        if (command instanceof Command.Return ended) {
-            Optional<KeyState> open =
-                    state.key(ended.key()).filter(key -> key.guesses().contains(ended.guess()));
-            LedgerState next =
-                    open.map(key -> state.with(key.returned(ended.guess()))).orElse(state);
-            return noMove(next, new Answer.Returned(open.isPresent()));
-        }
-        if (command instanceof Command.Enrol enrol) {
-            return TwinKeys.guard(
-                    state, enrol.key(), enrol(state, entry.version(), enrol, index), Answer.EnrolmentRefused::new);
-        }
-        if (command instanceof Command.Pause pause) {
-            return change(
-                    state,
-                    pause.keys(),
-                    key -> key.with(Optional.of(key.pause()
-                            .map(earlier -> earlier.and(pause.pause()))
-                            .orElse(pause.pause()))));
-        }
-        if (command instanceof Command.Resume resume) {
-            return change(state, resume.keys(), key -> resumed(key, state.since(index)));
-        }
-        if (command instanceof Command.FinalizeUpgrade upgrade) {
-            return upgrade(state, upgrade.version(), index);
-        }
-        if (command instanceof Command.Define define) {
-            return define(state, define, index);
-        }
-        if (command instanceof Command.Rotate rotate) {
-            return TwinKeys.guard(
-                    state, rotate.successorId(), Rotation.apply(state, rotate, index), Answer.Refused::new);
-        }
-        if (command instanceof Command.Noop) {
-            return noMove(state, new Answer.Done());
-        }
-        return MarkCommands.apply(state, entry, index);
+        int version = entry.version();
+        return switch (entry.command()) {
+            case Command.Noop _ -> noMove(state, new Answer.Done());
+            case Command.Reserve reserve -> reserve(state, version, reserve, index);
+            case Command.Guess guess -> guess(state, version, guess);
+            case Command.Return ended -> returnGuess(state, ended);
+            case Command.Enrol enrol ->
+                TwinKeys.guard(state, enrol.key(), enrol(state, version, enrol, index), Answer.EnrolmentRefused::new);
+            case Command.Raise raise -> MarkCommands.raise(state, version, raise, index);
+            case Command.Lower lower -> MarkCommands.lower(state, version, lower, index);
+            case Command.Seal(KeyId key) -> MarkCommands.seal(state, key);
+            case Command.Unseal unseal ->
+                TwinKeys.guard(
+                        state, unseal.key(), MarkCommands.unseal(state, version, unseal, index), Answer.Refused::new);
+            case Command.Confirm confirm -> MarkCommands.confirm(state, confirm);
+            case Command.Distrust(KeyId key) -> MarkCommands.distrust(state, version, key, index);
+            case Command.Rotate rotate ->
+                TwinKeys.guard(state, rotate.successorId(), Rotation.apply(state, rotate, index), Answer.Refused::new);
+            case Command.Pause(KeySelection keys, Pause pause) -> change(state, keys, key -> paused(key, pause));
+            case Command.Resume(KeySelection keys) -> change(state, keys, key -> resumed(key, state.since(index)));
+            case Command.Define define -> define(state, define, index);
+            case Command.FinalizeUpgrade(int next) -> upgrade(state, next, index);
+        };
     }
 
     private static Transition reserve(LedgerState state, int version, Command.Reserve command, long index) {
@@ -121,35 +119,67 @@ final class LedgerApply {
         Optional<KeyState> before = state.key(key).map(known -> known.heard(request, command.connection()));
         Decision decision = DoubleSignRule.decide(version, before, request);
         Answer answer = new Answer.Decided(decision);
-        boolean reserved = decision instanceof Decision.Reserve;
-        boolean unconfirmed = isRefused(decision, RefusalReason.UNCONFIRMED);
-        if (isRefused(decision, RefusalReason.BEYOND_JUMP_LIMIT) && state.hasConfirmations()) {
-            return noMove(
-                    state.with(state.key(key).orElseThrow().jumped(request, command.connection(), index)), answer);
-        }
-        if (isRefused(decision, RefusalReason.HEIGHT_REGRESSION)
-                && Math.min(version, state.version()) >= KnownVersions.firstWithLaggingNodes()) {
-            KeyState known = state.key(key).orElseThrow();
-            KeyState next = known.askedForOldHeight();
-            return noMove(next.equals(known) ? state : state.with(next), answer);
-        }
-        if (before.isEmpty() || !(reserved || unconfirmed)) {
+        if (before.isEmpty()) {
             return noMove(state, answer);
         }
-        // If the position has an open guess, the granted bytes are the guessed bytes, not the requested bytes.
-        Reservation granted = decision instanceof Decision.Reserve reserve ? reserve.reservation() : request;
-        KeyState next = before.get().doubt().isPresent()
-                ? before.get().asked(granted, reserved, command.connection())
-                : before.get().reserved(granted);
-        if (unconfirmed) {
-            return noMove(next.equals(before.get()) ? state : state.with(next), answer);
-        }
-        MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMoveKind.RESERVE);
-        return new Transition(state.with(next), answer, Optional.of(move));
+        return switch (decision) {
+            case Decision.Reserve(Reservation granted) -> {
+                // If the position has an open guess, the granted bytes are the guessed bytes, not the requested bytes.
+                KeyState next = asked(before.get(), granted, true, command.connection());
+                MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMoveKind.RESERVE);
+                yield new Transition(state.with(next), answer, Optional.of(move));
+            }
+            case Decision.Reuse _ -> noMove(state, answer);
+            case Decision.Refuse refuse ->
+                noMove(afterRefusal(state, version, command, before.get(), refuse.reason(), index), answer);
+        };
     }
 
-    private static boolean isRefused(Decision decision, RefusalReason reason) {
-        return decision instanceof Decision.Refuse refuse && refuse.reason() == reason;
+    /**
+     * Records what a refused request shows about the chain.
+     *
+     * @param heard the state of the key on which the rule has decided
+     */
+    private static LedgerState afterRefusal(
+            LedgerState state, int version, Command.Reserve command, KeyState heard, RefusalReason reason, long index) {
+        KeyState known = state.key(command.key()).orElseThrow();
+        return switch (reason) {
+            case BEYOND_JUMP_LIMIT ->
+                state.hasConfirmations()
+                        ? state.with(known.jumped(command.reservation(), command.connection(), index))
+                        : state;
+            case HEIGHT_REGRESSION -> {
+                if (Math.min(version, state.version()) < KnownVersions.firstWithLaggingNodes()) {
+                    yield state;
+                }
+                KeyState next = known.askedForOldHeight();
+                yield next.equals(known) ? state : state.with(next);
+            }
+            case UNCONFIRMED -> {
+                KeyState next = asked(heard, command.reservation(), false, command.connection());
+                yield next.equals(heard) ? state : state.with(next);
+            }
+            case NOT_ENROLLED, SEALED, PAUSED, MALFORMED, CONFLICT, ROUND_REGRESSION, STEP_REGRESSION, GUESSED -> state;
+        };
+    }
+
+    private static KeyState asked(KeyState key, Reservation request, boolean reserved, long connection) {
+        return key.doubt().isPresent() ? key.asked(request, reserved, connection) : key.reserved(request);
+    }
+
+    private static Transition guess(LedgerState state, int version, Command.Guess command) {
+        Optional<KeyState> taken = state.key(command.key())
+                .filter(key -> DoubleSignRule.allowsGuess(version, key, command.reservation()))
+                .map(key -> key.guessed(command.guess(), command.reservation()));
+        return noMove(taken.map(state::with).orElse(state), new Answer.Guessed(taken.isPresent()));
+    }
+
+    private static Transition returnGuess(LedgerState state, Command.Return command) {
+        Optional<KeyState> open =
+                state.key(command.key()).filter(key -> key.guesses().contains(command.guess()));
+        LedgerState next =
+                open.map(key -> state.with(key.returned(command.guess()))).orElse(state);
+        return noMove(next, new Answer.Returned(open.isPresent()));
     }
 
     private static Transition enrol(LedgerState state, int version, Command.Enrol command, long index) {
@@ -165,9 +195,10 @@ final class LedgerApply {
         if (before.isPresent()) {
             return noMove(state, again(before.get(), enrolment));
         }
-        Optional<String> fault = enrolment instanceof Enrolment.Floor floor
-                ? MarkCommands.faultOfBytes(version, key, floor)
-                : Optional.empty();
+        Optional<String> fault = switch (enrolment) {
+            case Enrolment.Floor floor -> MarkCommands.faultOfBytes(version, key, floor);
+            case Enrolment.NewChain _ -> Optional.empty();
+        };
         if (fault.isPresent()) {
             return noMove(state, refused(fault.get()));
         }
@@ -220,6 +251,11 @@ final class LedgerApply {
             }
         }
         return noMove(next, new Answer.Pauses(now));
+    }
+
+    private static KeyState paused(KeyState key, Pause pause) {
+        return key.with(
+                Optional.of(key.pause().map(earlier -> earlier.and(pause)).orElse(pause)));
     }
 
     /** @param since see {@link Doubt#since}; 0 if the ledger's version does not support confirmations */

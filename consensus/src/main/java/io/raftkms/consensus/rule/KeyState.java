@@ -250,7 +250,7 @@ public record KeyState(
      * if no guess is open.
      */
     public HeightRoundStep reached() {
-        return guesses.isEmpty() ? mark : guesses.get(guesses.size() - 1).at();
+        return guesses.isEmpty() ? mark : guesses.getLast().at();
     }
 
     /** The open guess at a position. */
@@ -459,7 +459,7 @@ public record KeyState(
 
     private static RecentReservations withBytesOf(Enrolment.Floor floor, RecentReservations kept) {
         return floor.signBytes()
-                .filter(bytes -> kept.at(floor.at()).isEmpty())
+                .filter(_ -> kept.at(floor.at()).isEmpty())
                 .map(bytes -> kept.with(new Reservation(floor.at(), bytes)))
                 .orElse(kept);
     }

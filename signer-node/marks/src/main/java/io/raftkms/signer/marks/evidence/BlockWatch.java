@@ -79,7 +79,7 @@ public final class BlockWatch {
             }
         } catch (IOException e) {
             throw notDone("the node's RPC failed: " + e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw notDone("the command was interrupted");
         }
@@ -172,8 +172,12 @@ public final class BlockWatch {
             List<String> reasons = new ArrayList<>();
             Sighting found = Sighting.NOT_KNOWN_YET;
             for (NodeRpc node : List.copyOf(nodes)) {
-                if (found == Sighting.SIGNED
-                        || (found == Sighting.ABSENT && !pause(node).isOver())) {
+                boolean skip = switch (found) {
+                    case SIGNED -> true;
+                    case ABSENT -> !pause(node).isOver();
+                    case NOT_KNOWN_YET -> false;
+                };
+                if (skip) {
                     continue;
                 }
                 try {
@@ -183,7 +187,7 @@ public final class BlockWatch {
                         failing.remove(node);
                         behind.remove(node);
                         nodes.remove(node);
-                        nodes.add(0, node);
+                        nodes.addFirst(node);
                         pause(node).reset();
                         found = sighting;
                     }
@@ -203,7 +207,7 @@ public final class BlockWatch {
         }
 
         private RetryPause pause(NodeRpc node) {
-            return pauses.computeIfAbsent(node, added -> new RetryPause(poller.nanoTime()));
+            return pauses.computeIfAbsent(node, _ -> new RetryPause(poller.nanoTime()));
         }
 
         private Sighting check(NodeRpc node, String address, long height) throws IOException, InterruptedException {

@@ -29,11 +29,9 @@ final class Remarks {
             long open = proposal.mark().nextHeight();
             proposal.say("warning: --chain-waits lets the key sign at height " + open + ". " + SigningTwice.from(open));
         }
-        boolean replacesMark =
-                proposal.source != Proposal.Source.UNCHANGED && proposal.source != Proposal.Source.INHERITED;
         if (!proposal.isFirst()
                 || proposal.wasInUse()
-                || !replacesMark
+                || !proposal.source.replacesMark()
                 || proposal.commands().stream().allMatch(Command.Raise.class::isInstance)) {
             return;
         }
@@ -54,7 +52,7 @@ final class Remarks {
         return Optional.of("the key may have voted above this mark, so it signs only after new blocks."
                         + " If the chain waits for this validator, start the node, and run `"
                         + Remedy.named("state raise") + "` with the same options and --chain-waits")
-                .filter(any -> untrusted);
+                .filter(_ -> untrusted);
     }
 
     private static void onTakeOver(Proposal proposal) {

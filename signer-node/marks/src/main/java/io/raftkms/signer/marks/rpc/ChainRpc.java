@@ -44,7 +44,7 @@ public final class ChainRpc {
         }
         this.chainId = chainId;
         this.addresses = nodes.stream().map(Address::new).toList();
-        this.preferred = this.addresses.get(0);
+        this.preferred = this.addresses.getFirst();
     }
 
     /** Blocks are missed while this reader waits, so from now on it pauses only briefly after status 429. */
@@ -117,7 +117,7 @@ public final class ChainRpc {
                         preferred = other;
                         return commit;
                     }
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     // The unfinished commit has to do.
                 }
             }
@@ -135,7 +135,7 @@ public final class ChainRpc {
             NodeStatus now = status();
             boolean pruned = height < now.earliest() && now.earliest() <= now.height();
             return pruned ? OptionalLong.of(now.earliest()) : OptionalLong.empty();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }

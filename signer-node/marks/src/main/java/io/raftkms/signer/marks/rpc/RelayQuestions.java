@@ -96,14 +96,16 @@ public final class RelayQuestions implements RelayedRpc {
         Call call;
         try {
             call = RelayMessages.readCall(request);
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException _) {
             return CompletableFuture.completedFuture(NOTHING);
         }
-        if (call instanceof Answer answer) {
-            take(caller, answer);
-            return CompletableFuture.completedFuture(NOTHING);
-        }
-        return fetch(caller, (Fetch) call);
+        return switch (call) {
+            case Answer answer -> {
+                take(caller, answer);
+                yield CompletableFuture.completedFuture(NOTHING);
+            }
+            case Fetch fetch -> fetch(caller, fetch);
+        };
     }
 
     private synchronized void take(Caller caller, Answer answer) {
@@ -129,7 +131,7 @@ public final class RelayQuestions implements RelayedRpc {
         box.fetch = fetch;
         box.fetchedNanos = nanoTime.getAsLong();
         box.deliver();
-        CompletableFuture<byte[]> unused = fetch.whenComplete((bytes, cancelled) -> {
+        CompletableFuture<byte[]> unused = fetch.whenComplete((_, cancelled) -> {
             if (cancelled != null) {
                 close(box);
             }
@@ -144,10 +146,10 @@ public final class RelayQuestions implements RelayedRpc {
     }
 
     private Mailbox add(Mailbox box) {
-        List<Mailbox> copies = byRelay.computeIfAbsent(box.caller.name(), name -> new ArrayList<>());
+        List<Mailbox> copies = byRelay.computeIfAbsent(box.caller.name(), _ -> new ArrayList<>());
         copies.add(box);
         if (copies.size() > MOST_MAILBOXES) {
-            close(copies.get(0));
+            close(copies.getFirst());
         }
         return box;
     }

@@ -68,7 +68,7 @@ public record SlashingRecord(
             }
             boolean consumer = isConsumer(rpc, newest);
             return Optional.of(record.with(consumer ? Optional.empty() : isJailed(rpc, address, newest), consumer));
-        } catch (UndecodableMessageException | IllegalArgumentException otherFormat) {
+        } catch (UndecodableMessageException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -85,7 +85,7 @@ public record SlashingRecord(
             throw new IllegalArgumentException("the parameters are invalid");
         }
         // A chain can write Go's zero time, which is before the epoch.
-        long untilSeconds = Math.min(MOST, Math.max(0, Fields.number(Fields.bytes(info.bytes(), 4), 1)));
+        long untilSeconds = Math.clamp(Fields.number(Fields.bytes(info.bytes(), 4), 1), 0, MOST);
         return new SlashingRecord(
                 info.height(),
                 window,
@@ -108,7 +108,7 @@ public record SlashingRecord(
     private static boolean isConsumer(ChainRpc rpc, long newest) throws InterruptedException {
         try {
             return rpc.stateValue(CONSUMER_PORT, newest).isPresent();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return false;
         }
     }
