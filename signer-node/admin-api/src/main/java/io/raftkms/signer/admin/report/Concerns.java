@@ -37,6 +37,12 @@ final class Concerns {
     private Concerns() {}
 
     /** For a problem that does not keep a chain from signing. */
+    static Concern ofWarning(Problem warning, ClusterReport report) {
+        boolean ofCertificate = warning.code() == MessageCode.CERTIFICATE_ENDS_SOON;
+        return ofCertificate && ExpiredCertificates.anyExpiresWithinAWeek(report) ? Concern.EXPIRING : ofWarning(warning);
+    }
+
+    /** As above, as far as the warning alone tells. */
     static Concern ofWarning(Problem warning) {
         return OF_WARNINGS.getOrDefault(warning.code(), Concern.ATTENTION);
     }

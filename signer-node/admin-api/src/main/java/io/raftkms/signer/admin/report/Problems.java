@@ -90,7 +90,7 @@ final class Problems {
             Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why, Concern.NOT_SIGNING, false));
             unreachable();
         }
-        new StatusWarnings(report).all().forEach(warning -> add(warning, concern(warning), true));
+        new StatusWarnings(report).all().forEach(warning -> add(warning, Concerns.ofWarning(warning, report), true));
         report.answering().forEach(this::ofMember);
         reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
         report.unusedKeys().forEach(this::ofUnusedKey);
@@ -166,13 +166,6 @@ final class Problems {
         }
     }
 
-    private Concern concern(Problem warning) {
-        boolean ofCertificate = warning.code() == MessageCode.CERTIFICATE_ENDS_SOON;
-        return ofCertificate && ExpiredCertificates.anyExpiresWithinAWeek(report)
-                ? Concern.EXPIRING
-                : Concerns.ofWarning(warning);
-    }
-
     /** A member that is silent for a drill needs no help, and the drill has its own warning. */
     private void unreachable() {
         List<String> drilled =
@@ -231,7 +224,7 @@ final class Problems {
     }
 
     private void add(Problem problem) {
-        add(problem, concern(problem), false);
+        add(problem, Concerns.ofWarning(problem, report), false);
     }
 
     private void add(Problem problem, Concern concern, boolean warning) {
