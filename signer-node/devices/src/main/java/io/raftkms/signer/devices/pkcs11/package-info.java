@@ -1,2 +1,2 @@
-/** Consensus keys in devices with a PKCS#11 module, called through JNA: Java's own provider for such modules has no EdDSA. */
+/** Consensus keys in devices with a PKCS#11 module, called directly: Java's own provider for such modules has no EdDSA. */
 package io.raftkms.signer.devices.pkcs11;

@@ -1,7 +1,13 @@
 package io.raftkms.signer.devices.pkcs11;
 
-import com.sun.jna.NativeLibrary;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,11 +57,21 @@ final class SoftHsm {
         Files.writeString(configuration, "directories.tokendir = " + tokens + "\nlog.level = ERROR\n");
         Files.writeString(pinFile, PIN);
         Files.setPosixFilePermissions(pinFile, PosixFilePermissions.fromString("rw-------"));
-        // The module asks C for the variable, which Java cannot set.
-        NativeLibrary.getProcess()
-                .getFunction("setenv")
-                .invokeInt(new Object[] {"SOFTHSM2_CONF", configuration.toString(), 1});
+        setVariable("SOFTHSM2_CONF", configuration.toString());
         run(List.of("softhsm2-util", "--init-token", "--free", "--label", TOKEN, "--pin", PIN, "--so-pin", "24680"));
+    }
+
+    /** The module asks C for its variables, which Java cannot set. */
+    static void setVariable(String name, String value) {
+        Linker linker = Linker.nativeLinker();
+        MethodHandle setenv = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("setenv"),
+                FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
+        try (Arena arena = Arena.ofConfined()) {
+            setenv.invoke(arena.allocateFrom(name), arena.allocateFrom(value), 1);
+        } catch (Throwable e) {
+            throw new AssertionError(e);
+        }
     }
 
     void generate(String keyType, String label, int id) throws IOException, InterruptedException {
