@@ -1,13 +1,20 @@
 package io.raftkms.signer.cli.sudo;
 
+import static java.lang.foreign.MemoryLayout.PathElement.groupElement;
+import static java.lang.foreign.MemoryLayout.structLayout;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import com.sun.jna.Library;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
-import com.sun.jna.Pointer;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.home.CFunction;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +33,6 @@ public final class Account {
     private static final int RTLD_NOW = 2;
     private static final Pattern EFFECTIVE_ROOT = Pattern.compile("(?m)^Uid:\\s+\\d+\\s+0\\s");
 
-    /** Offsets in {@code struct passwd} on 64-bit Linux. */
-    private static final int PW_NAME = 0;
-
-    private static final int PW_GID = 20;
-    private static final int PW_DIR = 32;
-
-    private final NativeLibrary libc;
     private final int uid;
     private final int gid;
     private final Optional<String> name;
@@ -41,22 +41,28 @@ public final class Account {
     /** @param owned a file of the user; its group is used if the user database lacks the user, as in containers */
     Account(Inode owned) {
         uid = owned.uid();
+        MemorySegment entry;
         try {
-            libc = libc();
+            entry = Libc.GETPWUID.pointer(uid);
         } catch (LinkageError e) {
-            throw refused("a helper library cannot be loaded from ~/.cache or the temporary directory (" + e + ")");
+            throw refused(e.toString());
         }
-        long address = libc.getFunction("getpwuid").invokeLong(new Object[] {uid});
-        if (address == 0) {
+        if (entry.equals(MemorySegment.NULL)) {
             gid = owned.gid() == ROOT ? NO_GROUP : owned.gid();
             name = Optional.empty();
             directory = "/";
         } else {
-            Pointer entry = new Pointer(address);
-            gid = entry.getInt(PW_GID);
-            name = Optional.of(new Pointer(entry.getLong(PW_NAME)).getString(0));
-            directory = new Pointer(entry.getLong(PW_DIR)).getString(0);
+            MemorySegment passwd = entry.reinterpret(Libc.PASSWD.byteSize());
+            gid = passwd.get(JAVA_INT, Libc.PASSWD.byteOffset(groupElement("pw_gid")));
+            name = Optional.of(text(passwd, "pw_name"));
+            directory = text(passwd, "pw_dir");
         }
+    }
+
+    private static String text(MemorySegment passwd, String field) {
+        return passwd.get(ADDRESS, Libc.PASSWD.byteOffset(groupElement(field)))
+                .reinterpret(Long.MAX_VALUE)
+                .getString(0);
     }
 
     /**
@@ -106,15 +112,13 @@ public final class Account {
     /** Replaces root's groups with those of this user. The process is still root afterwards. */
     void joinGroups() {
         if (name.isPresent()) {
-            byte[] text = (name.get() + "\0").getBytes(StandardCharsets.UTF_8);
-            try (Memory user = new Memory(text.length)) {
-                user.write(0, text, 0, text.length);
-                call("initgroups", user, gid);
+            try (Arena arena = Arena.ofConfined()) {
+                call(Libc.INITGROUPS, arena.allocateFrom(name.get()), gid);
             }
         } else {
-            call("setgroups", 0L, 0L);
+            call(Libc.SETGROUPS, 0L, MemorySegment.NULL);
         }
-        call("setresgid", gid, gid, gid);
+        call(Libc.SETRESGID, gid, gid, gid);
         CoreDumps.disable();
     }
 
@@ -124,8 +128,8 @@ public final class Account {
      * @param variables the environment variables of this process
      */
     void become(Map<String, String> variables) {
-        call("setresuid", uid, uid, uid);
-        if (libc.getFunction("setuid").invokeInt(new Object[] {ROOT}) == 0) {
+        call(Libc.SETRESUID, uid, uid, uid);
+        if (regainsRoot()) {
             throw refused("the process keeps root's capabilities");
         }
         CoreDumps.disable();
@@ -152,9 +156,20 @@ public final class Account {
         return properties;
     }
 
-    private void call(String function, Object... arguments) {
-        if (libc.getFunction(function).invokeInt(arguments) != 0) {
-            throw refused(function + " failed with error " + Native.getLastError());
+    private static boolean regainsRoot() {
+        try {
+            Libc.SETUID.call(ROOT);
+            return true;
+        } catch (CFunction.FailedException _) {
+            return false;
+        }
+    }
+
+    private void call(CFunction function, Object... arguments) {
+        try {
+            function.call(arguments);
+        } catch (CFunction.FailedException e) {
+            throw refused(e.getMessage());
         }
     }
 
@@ -164,5 +179,25 @@ public final class Account {
                 MessageCode.CONFIGURATION_UNREADABLE,
                 "the home belongs to user " + user + ", and root cannot become that user: " + why,
                 "Run the command as the owner of the home, with `sudo -u '#" + user + "'`.");
+    }
+
+    /** A class of its own, so that a command that keeps its user does not set up these layouts. */
+    private static final class Libc {
+        /** {@code struct passwd}. */
+        static final StructLayout PASSWD = structLayout(
+                ADDRESS.withName("pw_name"),
+                ADDRESS.withName("pw_passwd"),
+                JAVA_INT.withName("pw_uid"),
+                JAVA_INT.withName("pw_gid"),
+                ADDRESS.withName("pw_gecos"),
+                ADDRESS.withName("pw_dir"),
+                ADDRESS.withName("pw_shell"));
+
+        static final CFunction GETPWUID = CFunction.of("getpwuid", ADDRESS, JAVA_INT);
+        static final CFunction INITGROUPS = CFunction.of("initgroups", JAVA_INT, ADDRESS, JAVA_INT);
+        static final CFunction SETGROUPS = CFunction.of("setgroups", JAVA_INT, JAVA_LONG, ADDRESS);
+        static final CFunction SETRESGID = CFunction.of("setresgid", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+        static final CFunction SETRESUID = CFunction.of("setresuid", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+        static final CFunction SETUID = CFunction.of("setuid", JAVA_INT, JAVA_INT);
     }
 }
