@@ -52,7 +52,7 @@ public final class OwnProgram {
     }
 
     /**
-     * The command line of {@code raftkms start}, with the class path, the native libraries and the Java runtime of this
+     * The command line of {@code raftkms start}, with the class path and the Java runtime of this
      * process.
      */
     public static List<String> start(Path configuration) {
@@ -88,7 +88,6 @@ public final class OwnProgram {
     private static List<String> program(List<String> properties) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(libraryOptions());
         command.addAll(flags());
         command.addAll(properties);
         String archive = System.getProperty(ARCHIVE, "");

@@ -124,9 +124,20 @@ class SudoTest {
         }
     }
 
+    @Test
+    void becomesTheOwnerWithoutATemporaryDirectory() throws Exception {
+        Path missing = directory.resolve("missing");
+
+        Outcome made = run(List.of("-Djava.io.tmpdir=" + missing, "-Duser.home=" + missing), "init", home.toString());
+
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        assertThat(Inode.of(home.resolve("raftkms.toml")).uid()).isEqualTo(OWNER);
+        assertThat(missing).doesNotExist();
+    }
+
     /** On a full disk, or with a noexec /tmp, the program can use only the libraries that the build has unpacked. */
     @Test
-    void becomesTheOwnerWithoutUnpackingALibrary() throws Exception {
+    void buildUnpacksTheNativeLibraries() throws Exception {
         Path lib = Files.createDirectory(directory.resolve("lib"));
         for (String entry : Pattern.compile(File.pathSeparator)
                 .splitAsStream(System.getProperty("java.class.path"))
@@ -145,12 +156,6 @@ class SudoTest {
         unpack.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Outcome unpacked = outcome(unpack);
         assertThat(unpacked.exitCode()).as(unpacked.output()).isZero();
-
-        Outcome made =
-                run(List.of("-Djna.nounpack=true", "-Djna.boot.library.path=" + libraries), "init", home.toString());
-
-        assertThat(made.exitCode()).as(made.output()).isZero();
-        assertThat(Inode.of(home.resolve("raftkms.toml")).uid()).isEqualTo(OWNER);
         assertThat(libraries.resolve("libblst.so")).isRegularFile();
         assertThat(libraries).isDirectoryContaining("glob:**epoll*.so");
     }
