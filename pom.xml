@@ -74,8 +74,8 @@
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Tests get the same options as members do in deploy/build/dist/jvm. -->
-    <raftkms.jvm.args>-Dio.netty.allocator.type=pooled --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</raftkms.jvm.args>
+    <!-- Tests get the same options as members do. But a test that runs out of memory or crashes must leave a report. -->
+    <raftkms.jvm.args>"@${maven.multiModuleProjectDirectory}/deploy/build/dist/jvm.options" -XX:-ExitOnOutOfMemoryError -XX:-SuppressFatalErrorMessage</raftkms.jvm.args>
     <!-- Tests of a few seconds: the second compiler would take longer than it saves. consensus/model takes it. -->
     <raftkms.test.compiler>-XX:TieredStopAtLevel=1</raftkms.test.compiler>
     <!-- Set by modules whose tests need more than the default. -->

@@ -76,17 +76,22 @@ public record Program(
                 : Stream.concat(arguments.stream(), Stream.of("--verbose")).toList();
     }
 
-    /** Finds the project around the current directory, or around {@code raftkms.home}. */
+    /** The program of the project around the current directory, or around {@code raftkms.home}. */
     public static Program find() {
+        Path home = project();
+        Optional<Path> launcher = Optional.ofNullable(System.getenv("RAFTKMS_LAUNCHER"))
+                .map(file -> Path.of(file).toAbsolutePath());
+        return launcher.isPresent()
+                ? new Program(home, launcher, false, Optional.empty(), List.of())
+                : of(home).withSharedClasses();
+    }
+
+    private static Path project() {
         Path start =
                 Path.of(System.getProperty("raftkms.home", "")).toAbsolutePath().normalize();
         for (Path home = start; home != null; home = home.getParent()) {
             if (Files.exists(home.resolve("signer-node/pom.xml"))) {
-                Optional<Path> launcher = Optional.ofNullable(System.getenv("RAFTKMS_LAUNCHER"))
-                        .map(file -> Path.of(file).toAbsolutePath());
-                return launcher.isPresent()
-                        ? new Program(home, launcher, false, Optional.empty(), List.of())
-                        : of(home).withSharedClasses();
+                return home;
             }
         }
         throw new IllegalStateException("no project around " + start);
@@ -335,16 +340,8 @@ public record Program(
 
     /** A JVM for a process that lives for minutes, in which the C2 compiler would take more time than it saves. */
     static List<String> javaCommand() {
-        return new ArrayList<>(List.of(
-                JAVA.toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+SuppressFatalErrorMessage",
-                "-Dio.netty.allocator.type=pooled",
-                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
-                "--sun-misc-unsafe-memory-access=allow",
-                "--enable-native-access=ALL-UNNAMED"));
+        String options = "@" + project().resolve("deploy/build/dist/jvm.options");
+        return new ArrayList<>(List.of(JAVA.toString(), options, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     }
 
     private List<String> command(List<String> heap, List<String> arguments) throws IOException {
