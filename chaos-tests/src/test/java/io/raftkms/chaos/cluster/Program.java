@@ -366,7 +366,7 @@ public record Program(
     private static List<String> mapping(Path archive) {
         return List.of(
                 "-XX:SharedArchiveFile=" + archive,
-                "-Xlog:cds=off,cds+dynamic=off",
+                "-Xlog:cds*=off,aot*=off:stderr",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:ArchiveRelocationMode=0");
     }
