@@ -234,6 +234,14 @@ install_package() { # deb|tarball SUM; reads the package
   if [ "$1" = deb ]; then
     [ "$(dpkg-deb -f "$download/raftkms.deb" Package)" = raftkms ] || fail "the file is not a raftkms package"
     install_dependencies "$download/raftkms.deb"
+    if replaces_running_member; then
+      # Not in /var/tmp, which may be mounted noexec.
+      trap 'rm -rf "$download" /usr/lib/raftkms.partial' EXIT
+      rm -rf /usr/lib/raftkms.partial
+      quietly dpkg-deb -x "$download/raftkms.deb" /usr/lib/raftkms.partial
+      check_home /usr/lib/raftkms.partial/usr/bin/raftkms
+      rm -rf /usr/lib/raftkms.partial
+    fi
     note_change
     quietly dpkg --force-confold -i "$download/raftkms.deb"
     rm -f /etc/systemd/system/raftkms{,-relay}.service
@@ -252,6 +260,7 @@ install_package() { # deb|tarball SUM; reads the package
       # The Java that it ran on may have been removed since.
       quietly "$place/bin/raftkms" version
     fi
+    if replaces_running_member; then check_home "$place/bin/raftkms"; fi
     # Only the portable release has a class archive, and it also works without one.
     [ ! -x "$place/bin/prepare" ] || "$place/bin/prepare" >/dev/null </dev/null 9>&- || true
     note_change
@@ -276,6 +285,16 @@ install_package() { # deb|tarball SUM; reads the package
   done
   rm -rf "$download"
   trap - EXIT
+}
+
+# A member that is down has nothing to lose, so nothing blocks its rollback.
+replaces_running_member() { [ "$step" = upgrade ] && [ "$name" != :relay ] && running; }
+
+# A new version can be stricter than the running one. It checks the home before it is installed, so the old version can also start again.
+check_home() { # PROGRAM
+  local said
+  said=$(runuser -u raftkms -- "$1" config check "$home/$config" 2>&1 </dev/null 9>&-) ||
+    fail "The new version refuses $home, so it was not installed. The member keeps running."$'\n'"$said"
 }
 
 # Installs the package's missing dependencies, such as Java. needrestart must not restart a member or a validator node meanwhile.

@@ -4,6 +4,7 @@
 # Install a .deb or .tar.gz of raftkms on the hosts in hosts.txt, and restart raftkms on one host at a time: first the followers,
 # then the leader. Before and after each member's restart, the script waits until the cluster is HEALTHY,
 # no member is behind, and there is no WARNING about a member's key.
+# On each running member's host, the new version first runs `raftkms config check`. If that fails, the member keeps its old version.
 # The relays come last. They keep serving during `raftkms relay update`, and are restarted only where that command advises it.
 # A halted, paused or prepared chain does not block the upgrade.
 # If the cluster needs a member for every signature, as with 2 of 2 shares, the script warns you and still restarts that member.
