@@ -88,8 +88,9 @@ public final class GcpKmsDevice implements KeyDevice {
     public ConsensusPublicKey open() throws KeyUnusableException {
         opened = null;
         if (tokens != null && tokens.areRefused()) {
-            close();
+            dropTokens();
         }
+        service.reopen();
         Duration patience = tried || limit.compareTo(FIRST) > 0 ? limit : FIRST;
         tried = true;
         if (tokens == null) {
@@ -234,6 +235,11 @@ public final class GcpKmsDevice implements KeyDevice {
     @Override
     public void close() {
         opened = null;
+        service.close();
+        dropTokens();
+    }
+
+    private void dropTokens() {
         if (tokens != null) {
             tokens.close();
             tokens = null;

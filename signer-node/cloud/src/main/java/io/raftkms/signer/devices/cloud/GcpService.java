@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 
 /** Calls the REST interface of Google Cloud KMS for one key. Time limits cover the whole answer. */
-final class GcpService {
+final class GcpService implements AutoCloseable {
     private static final int OK = 200;
     private static final int LONGEST_ANSWER = 64 * 1024;
 
@@ -49,9 +49,10 @@ final class GcpService {
         }
     }
 
-    /** One for the life of the key: its threads end only when it is forgotten. */
-    private final HttpClient http;
+    private volatile HttpClient http;
+    private volatile boolean closed;
 
+    private final Duration connect;
     private final URI base;
     private final String key;
 
@@ -59,7 +60,27 @@ final class GcpService {
     GcpService(URI base, String key, Duration connect) {
         this.base = base;
         this.key = key;
-        this.http = BoundedCall.client().connectTimeout(connect).build();
+        this.connect = connect;
+        this.http = newClient();
+    }
+
+    private HttpClient newClient() {
+        return BoundedCall.client().connectTimeout(connect).build();
+    }
+
+    /** Replaces a closed client. An open client stays, with its connections. */
+    void reopen() {
+        if (closed) {
+            http = newClient();
+            closed = false;
+        }
+    }
+
+    /** Aborts all calls, until {@link #reopen()}. {@link HttpClient#close} would wait for them. */
+    @Override
+    public void close() {
+        closed = true;
+        http.shutdownNow();
     }
 
     Answer get(String method, GcpTokens tokens, Duration limit) throws KeyUnusableException {

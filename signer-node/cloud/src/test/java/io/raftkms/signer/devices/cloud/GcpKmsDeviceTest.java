@@ -14,10 +14,12 @@ import io.raftkms.signer.devices.EcdsaKey;
 import io.raftkms.signer.devices.FakeService;
 import io.raftkms.signer.devices.FakeService.Answer;
 import io.raftkms.signer.devices.FakeService.Request;
+import io.raftkms.signer.devices.WatchedPort;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,6 +117,23 @@ class GcpKmsDeviceTest {
         JsonNode asked = new ObjectMapper().readTree(google.asked.get(2).body());
         assertThat(asked.path("data").asText()).isEqualTo(base64(BYTES));
         assertThat(asked.path("dataCrc32c").asLong()).isEqualTo(checksum(BYTES));
+    }
+
+    @Test
+    void closesItsConnectionsWithoutWaitingForACallThatHangs() throws Exception {
+        try (WatchedPort port = new WatchedPort(google.uri());
+                GcpKmsDevice device = device(LONG, port.uri())) {
+            device.open();
+            device.close();
+            port.assertClosedByClient();
+
+            assertThat(device.open()).isEqualTo(key.publicKey());
+            Future<ByteString> signature = port.hang(() -> device.sign(BYTES));
+            device.close();
+
+            assertThat(signature).failsWithin(LONG).withThrowableThat().withMessageContaining("is unreachable");
+            port.assertClosedByClient();
+        }
     }
 
     /** Each answer is right but for one field. */
@@ -334,8 +354,12 @@ class GcpKmsDeviceTest {
     }
 
     private GcpKmsDevice device(Duration limit) {
+        return device(limit, google.uri());
+    }
+
+    private GcpKmsDevice device(Duration limit, URI endpoint) {
         KeyUse use = new KeyUse("gcpkms:" + NAME, List.of("c-1"), type, Optional.empty());
-        GcpKmsSettings settings = new GcpKmsSettings(use, NAME, Optional.of(credentials), Optional.of(google.uri()));
+        GcpKmsSettings settings = new GcpKmsSettings(use, NAME, Optional.of(credentials), Optional.of(endpoint));
         return new GcpKmsDevice(settings, new SecretFile(new ProcessGroups(Set.of())), limit);
     }
 

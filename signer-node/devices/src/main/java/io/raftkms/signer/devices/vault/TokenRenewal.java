@@ -101,7 +101,7 @@ final class TokenRenewal {
             // A session that was opened again in the meantime has read the file itself.
             held.compareAndSet(old, next);
         } catch (KeyUnusableException | RuntimeException e) {
-            if (failures.isNew(this, String.valueOf(e.getMessage()))) {
+            if (!server.isClosed() && failures.isNew(this, String.valueOf(e.getMessage()))) {
                 LOG.warn("the token for {} in {} was not renewed: {}", server, file, e.getMessage());
             }
             long now = nanoTime.getAsLong();

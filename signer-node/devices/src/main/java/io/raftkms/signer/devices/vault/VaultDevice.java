@@ -101,10 +101,10 @@ public final class VaultDevice implements KeyDevice {
         return token.expiry();
     }
 
-    /** The connection may stay: the next session uses it if it still works. */
     @Override
     public void close() {
         open = false;
+        server.close();
     }
 
     /**

@@ -29,9 +29,9 @@ import javax.net.ssl.SSLException;
 /**
  * Calls the HTTP API of a server. The limits on time and size cover the whole call, from the connection to the last
  * byte of the answer. Redirects are not followed, since the token would go with them. Safe for several threads, except
- * {@link #prepare()}.
+ * {@link #prepare()} and {@link #close()}.
  */
-final class VaultServer {
+final class VaultServer implements AutoCloseable {
     /** A key with a thousand versions has about 200 KiB. */
     private static final int MAX_ANSWER = 1024 * 1024;
 
@@ -58,6 +58,7 @@ final class VaultServer {
     private final SecretFile secrets;
     private final String base;
     private volatile HttpClient http;
+    private volatile boolean closed;
     private VaultTrust trust;
     /** Whether the server has accepted a connection of this client. */
     private volatile boolean accepted;
@@ -68,18 +69,37 @@ final class VaultServer {
         this.base = settings.address().toString().replaceAll("/+$", "");
     }
 
-    /** Makes the client, again only if the certificates are others: an old client keeps its thread for a while. */
+    /** Makes the client. An open client stays, with its connections, unless the certificates have changed. */
     void prepare() throws KeyUnusableException {
         VaultTrust wanted = VaultTrust.read(settings, secrets);
-        if (http != null && wanted.equals(trust)) {
+        if (http != null && !closed && wanted.equals(trust)) {
             return;
         }
+        HttpClient old = http;
         http = BoundedCall.client()
                 .connectTimeout(CONNECT)
                 .sslContext(wanted.context())
                 .build();
         trust = wanted;
         accepted = false;
+        closed = false;
+        if (old != null) {
+            // A renewal of the token may still finish.
+            old.shutdown();
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Aborts all calls, until the next {@link #prepare()}. {@link HttpClient#close} would wait for them. */
+    @Override
+    public void close() {
+        closed = true;
+        if (http != null) {
+            http.shutdownNow();
+        }
     }
 
     /**

@@ -42,7 +42,7 @@ final class Session implements AutoCloseable {
     /**
      * Opens a session.
      *
-     * @param connector belongs to the session from now on
+     * @param connector belongs to the session, if this method returns one
      * @param id of the authentication key
      * @param key stays the caller's
      * @throws WrongPasswordException if the device has another password for this key
@@ -158,6 +158,7 @@ final class Session implements AutoCloseable {
             // The device frees it after 30 s.
         } finally {
             channel.close();
+            connector.close();
         }
     }
 
@@ -168,7 +169,7 @@ final class Session implements AutoCloseable {
     }
 
     /** Passes messages to the device through the HTTP interface of yubihsm-connector. For one thread. */
-    static final class Connector {
+    static final class Connector implements AutoCloseable {
         /** More than the longest answer of a device. */
         private static final int MAX_ANSWER = 8192;
 
@@ -264,6 +265,12 @@ final class Session implements AutoCloseable {
             }
             return "the connection to the yubihsm-connector at " + address + " failed (" + PlainCause.of(failure)
                     + "): check that the connector is running";
+        }
+
+        /** Aborts a call that hangs. {@link HttpClient#close} would wait for it. */
+        @Override
+        public void close() {
+            http.shutdownNow();
         }
 
         @Override

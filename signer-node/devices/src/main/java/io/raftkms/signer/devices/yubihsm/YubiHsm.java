@@ -79,15 +79,22 @@ public final class YubiHsm implements AutoCloseable {
         try (AuthenticationKey key = AuthenticationKey.of(password)) {
             Connector connector = new Connector(address);
             connector.setTimeLimit(limit);
-            return new YubiHsm(Session.open(connector, authKey, key), authKey);
+            try {
+                return new YubiHsm(Session.open(connector, authKey, key), authKey);
+            } catch (KeyUnusableException | WrongPasswordException | RuntimeException e) {
+                connector.close();
+                throw e;
+            }
         }
     }
 
     /** What a device says about itself to everybody, without a password. */
     public static YubiHsmDescription detect(URI address, Duration limit) throws KeyUnusableException {
-        Connector connector = new Connector(address);
-        connector.setTimeLimit(limit);
-        Message answer = connector.exchange(new Message(DEVICE_INFO, new byte[0]));
+        Message answer;
+        try (Connector connector = new Connector(address)) {
+            connector.setTimeLimit(limit);
+            answer = connector.exchange(new Message(DEVICE_INFO, new byte[0]));
+        }
         if (answer.code() != DEVICE_INFO + Message.ANSWER) {
             throw new KeyUnusableException("the YubiHSM 2 at " + address + " returned no device information: "
                     + answer.error().orElse(DeviceError.UNKNOWN));

@@ -14,6 +14,7 @@ import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
 import io.raftkms.signer.devices.DeviceConsensusKey;
 import io.raftkms.signer.devices.DeviceNotes;
+import io.raftkms.signer.devices.WatchedPort;
 import io.raftkms.signer.devices.vault.FakeVault.Answer;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -393,6 +395,30 @@ class VaultDeviceTest {
 
     private void pass(int seconds) {
         now.addAndGet(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    @Test
+    void closesItsConnectionsWithoutWaitingForACallThatHangs() throws Exception {
+        try (WatchedPort port = new WatchedPort(vault.address());
+                VaultDevice watched = device(port.uri(), 1)) {
+            Future<?> opening = port.hang(watched::open);
+            watched.close();
+
+            assertThat(opening).failsWithin(LONG).withThrowableThat().withMessageContaining("cannot be reached");
+            port.assertClosedByClient();
+        }
+    }
+
+    @Test
+    void closesIdleConnectionsAndOpensAgain() throws Exception {
+        try (WatchedPort port = new WatchedPort(vault.address());
+                VaultDevice watched = device(port.uri(), 1)) {
+            var publicKey = watched.open();
+            watched.close();
+
+            port.assertClosedByClient();
+            assertThat(watched.open()).isEqualTo(publicKey);
+        }
     }
 
     private VaultDevice device(int version) {

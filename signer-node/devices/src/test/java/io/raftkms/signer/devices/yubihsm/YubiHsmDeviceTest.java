@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Ed25519Verifier;
+import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.YubiHsmSettings;
 import io.raftkms.signer.devices.DeviceConsensusKey;
 import io.raftkms.signer.devices.DeviceNotes;
+import io.raftkms.signer.devices.WatchedPort;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -62,6 +64,27 @@ class YubiHsmDeviceTest {
     private void storeAuthKey(long capabilities) {
         hsm.store(new FakeYubiHsm.Stored(
                 FakeYubiHsm.AUTH_KEY, AUTH_KEY, "member", 1, capabilities, 38, CardChannel.authKey(PASSWORD)));
+    }
+
+    @Test
+    void closesItsConnectionsAlsoIfTheDeviceHangsOrRefusesThePassword() throws Exception {
+        try (WatchedPort port = new WatchedPort(hsm.address());
+                Passphrase secret = new SecretFile(ProcessGroups.ofThisProcess()).readForDevice(password)) {
+            YubiHsm.detect(port.uri(), LONG);
+            port.assertClosedByClient();
+
+            assertThatThrownBy(() -> YubiHsm.open(port.uri(), YubiHsm.FACTORY_KEY, secret, LONG))
+                    .isInstanceOf(WrongPasswordException.class);
+            port.assertClosedByClient();
+
+            YubiHsm.open(port.uri(), AUTH_KEY, secret, LONG).close();
+            port.assertClosedByClient();
+
+            YubiHsm session = YubiHsm.open(port.uri(), AUTH_KEY, secret, LONG);
+            port.hang();
+            session.close();
+            port.assertClosedByClient();
+        }
     }
 
     private YubiHsmDevice device() {
