@@ -103,13 +103,19 @@ public final class KeyRing implements AutoCloseable {
         Runnable hurry = () -> {
             CompletableFuture<Void> unused = impatient.completeOnTimeout(null, GRACE.toNanos(), TimeUnit.NANOSECONDS);
         };
-        if (waiting == WaitingForDevices.NOBODY || devices.isEmpty()) {
+        if (devices.isEmpty()) {
             return impatient;
         }
-        if (waiting == WaitingForDevices.OTHER_CHAINS || hasFiles) {
-            hurry.run();
-        } else {
-            devices.forEach(device -> device.whenOpen(hurry));
+        switch (waiting) {
+            case NOBODY -> {}
+            case OTHER_CHAINS -> hurry.run();
+            case OTHER_KEYS -> {
+                if (hasFiles) {
+                    hurry.run();
+                } else {
+                    devices.forEach(device -> device.whenOpen(hurry));
+                }
+            }
         }
         return impatient;
     }

@@ -88,14 +88,12 @@ public final class KeyStores {
      * @throws KeyFaultException if the key cannot be used
      */
     public ConsensusKey open(KeySettings settings) throws KeyFaultException {
-        if (settings instanceof SoftsignSettings file) {
-            return new SoftsignConsensusKey(read(file));
-        }
-        if (settings instanceof ThresholdSettings share) {
-            return new ThresholdKey(read(share));
-        }
-        DeviceSettings device = (DeviceSettings) settings;
-        return DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);
+        return switch (settings) {
+            case SoftsignSettings file -> new SoftsignConsensusKey(read(file));
+            case ThresholdSettings share -> new ThresholdKey(read(share));
+            case DeviceSettings device ->
+                DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);
+        };
     }
 
     /** Begins to open a key in a device, and returns at once. */

@@ -3,6 +3,7 @@ package io.raftkms.signer.devices.pkcs11;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -223,18 +224,13 @@ interface Cryptoki {
 
         /** Whether a module that has no better code may mean that the message is too long. */
         boolean mayBeLengthError() {
-            return switch (this) {
-                case ARGUMENTS_BAD, DATA_INVALID, BUFFER_TOO_SMALL -> true;
-                default -> false;
-            };
+            return EnumSet.of(ARGUMENTS_BAD, DATA_INVALID, BUFFER_TOO_SMALL).contains(this);
         }
 
         /** Whether a login failed because of the PIN: the same one will fail again, and may lock the token. */
         boolean blamesPin() {
-            return switch (this) {
-                case PIN_INCORRECT, PIN_INVALID, PIN_LEN_RANGE, PIN_EXPIRED, PIN_LOCKED -> true;
-                default -> false;
-            };
+            return EnumSet.of(PIN_INCORRECT, PIN_INVALID, PIN_LEN_RANGE, PIN_EXPIRED, PIN_LOCKED)
+                    .contains(this);
         }
     }
 }

@@ -104,7 +104,18 @@ final class Session implements AutoCloseable {
             case SESSIONS_FULL ->
                 device + " has no free session: all 16 are in use. Stop other programs that use the device, and"
                         + " wait 30 s";
-            default -> device + " did not open a session: " + error;
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    INSUFFICIENT_PERMISSIONS,
+                    LOG_FULL,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> device + " did not open a session: " + error;
         };
     }
 

@@ -172,7 +172,18 @@ public final class YubiHsm implements AutoCloseable {
                                 + " capability sign-eddsa. Both keys need that capability. Create or import the"
                                 + " affected key again with sign-eddsa",
                         e);
-            default -> new KeyUnusableException(session + " " + failed + ": " + reason(e), e);
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSIONS_FULL,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    LOG_FULL,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> new KeyUnusableException(session + " " + failed + ": " + reason(e), e);
         };
     }
 
@@ -182,7 +193,18 @@ public final class YubiHsm implements AutoCloseable {
                 "the device's audit log is full. The device is configured to refuse commands until the"
                         + " log is read";
             case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the required capability";
-            default -> e.error().toString();
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSIONS_FULL,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    OBJECT_NOT_FOUND,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> e.error().toString();
         };
     }
 

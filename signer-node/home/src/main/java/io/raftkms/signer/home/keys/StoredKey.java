@@ -8,6 +8,7 @@ import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.DeviceSettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -49,13 +50,23 @@ public record StoredKey(
     }
 
     public Path path() {
-        return settings instanceof ThresholdSettings share ? share.path() : ((SoftsignSettings) settings).path();
+        return switch (settings) {
+            case SoftsignSettings whole -> whole.path();
+            case ThresholdSettings share -> share.path();
+            case DeviceSettings _ -> throw withoutFile();
+        };
     }
 
     public Optional<Path> passphraseFile() {
-        return settings instanceof ThresholdSettings share
-                ? share.passphraseFile()
-                : ((SoftsignSettings) settings).passphraseFile();
+        return switch (settings) {
+            case SoftsignSettings whole -> whole.passphraseFile();
+            case ThresholdSettings share -> share.passphraseFile();
+            case DeviceSettings _ -> throw withoutFile();
+        };
+    }
+
+    private IllegalStateException withoutFile() {
+        return new IllegalStateException("key " + settings.name() + " is in a device, not in a file");
     }
 
     public boolean isOf(String keyAddress) {
@@ -81,9 +92,11 @@ public record StoredKey(
         StoredKey unread = new StoredKey(origin, settings, expected, Optional.empty(), false, 0, 0, Optional.empty());
         StoredKey found = unread;
         try {
-            found = settings instanceof SoftsignSettings whole
-                    ? unread.readWhole(whole, secrets)
-                    : unread.readShare(secrets);
+            found = switch (settings) {
+                case SoftsignSettings whole -> unread.readWhole(whole, secrets);
+                case ThresholdSettings _ -> unread.readShare(secrets);
+                case DeviceSettings _ -> throw unread.withoutFile();
+            };
             if (origin == KeyOrigin.PUSHED && !found.address.equals(expected)) {
                 return unread.with(Failure.of(
                         MessageCode.KEY_DAMAGED, "the key in " + unread.path() + " does not match the file name"));
