@@ -7,25 +7,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Reads a whole chain and finds every line that does not belong there.
- *
- * <table>
- * <caption>Changes, and what reveals them</caption>
- * <tr><td>a changed byte</td><td>the line's own hash</td></tr>
- * <tr><td>a line changed together with its hash</td><td>the next line, which names the former hash</td></tr>
- * <tr><td>lines removed, added or swapped</td><td>numbers, and the hash of the line before</td></tr>
- * <tr><td>a file cut off or removed, except for the last one</td><td>the next file's first line; the oldest file may be
- *     missing if a later line says that retention removed it</td></tr>
- * <tr><td>a torn line</td><td>allowed if the next opening line describes it, byte for byte. Without a description,
- *     it must be the beginning of the next line, and the log must end there or be opened again: the write of the
- *     description can fail too</td></tr>
- * <tr><td>an empty file</td><td>a gap if it is the newest file and its name fits</td></tr>
- * <tr><td>the end cut off, or everything rewritten from some line to the end</td><td>only a head
- *     that was kept elsewhere. A member that finds this continues after that head, or records it in a gap
- *     line</td></tr>
- * </table>
- */
+/// Reads a whole chain and finds every line that does not belong there.
+///
+/// | Change                                             | What reveals it                                   |
+/// |----------------------------------------------------|---------------------------------------------------|
+/// | a changed byte                                     | the line's own hash                               |
+/// | a line changed together with its hash              | the next line, which names the former hash        |
+/// | lines removed, added or swapped                    | numbers, and the hash of the line before          |
+/// | a file cut off or removed, except for the last one | the next file's first line (1)                    |
+/// | a torn line                                        | allowed if the next opening line describes it (2) |
+/// | an empty file                                      | a gap if it is the newest file and its name fits  |
+/// | the end cut off, or rewritten from some line on    | only a head that was kept elsewhere (3)           |
+///
+/// 1. The oldest file may be missing if a later line says that retention removed it.
+/// 2. The description must fit byte for byte. Without a description, the torn line must be the beginning of the next
+///    line, and the log must end there or be opened again: the write of the description can fail too.
+/// 3. A member that finds this continues after that head, or records it in a gap line.
 public final class AuditVerification {
     static final int MAX_FINDINGS = 50;
 

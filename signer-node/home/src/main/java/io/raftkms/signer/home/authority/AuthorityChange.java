@@ -10,19 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * How far the members and relays have come with a change of the CA, by their own reports. Pure.
- *
- * <table>
- * <caption>The steps of a change</caption>
- * <tr><th>step<th>taken by<th>allowed when
- * <tr><td>a host also trusts the new CA<td>the operator, on that host<td>always
- * <tr><td>a relay presents a certificate of the new CA<td>the operator, on that host<td>every member accepts it
- * <tr><td>a member presents a certificate of the new CA<td>the operator, on that host<td>{@link #notReadyFor} is empty
- * <tr><td>a member removes the old CA<td>{@link MemberSuccession}<td>{@link #stillNeeding} is empty
- * <tr><td>a relay removes the old CA<td>{@link RelaySuccession}<td>it reaches every member without the old CA
- * </table>
- */
+/// How far the members and relays have come with a change of the CA, by their own reports. Pure.
+///
+/// | Step                                | Taken by           | Allowed when                               |
+/// |-------------------------------------|--------------------|--------------------------------------------|
+/// | a host also trusts the new CA       | the operator       | always                                     |
+/// | a relay presents a new certificate  | the operator       | every member accepts it                    |
+/// | a member presents a new certificate | the operator       | [#notReadyFor] is empty                    |
+/// | a member removes the old CA         | [MemberSuccession] | [#stillNeeding] is empty                   |
+/// | a relay removes the old CA          | [RelaySuccession]  | it reaches every member without the old CA |
+///
+/// The operator takes each step on the host that it concerns. A new certificate is one of the new CA.
 public record AuthorityChange(List<Host> hosts) {
     /**
      * A member, or one copy of a relay.

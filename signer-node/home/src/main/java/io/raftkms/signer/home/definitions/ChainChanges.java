@@ -73,20 +73,20 @@ public final class ChainChanges {
         }
     }
 
-    /**
-     * As the other method, with the rules of a rotation, for which the ledger is needed.
-     *
-     * <table>
-     * <caption>A change of a chain that is not removed</caption>
-     * <tr><th>change<th>allowed
-     * <tr><td>to {@link ChainDefinition#rotated}<td>once the ledger has switched to that key
-     * <tr><td>{@code next} is set<td>to a key that no other chain and no mark has; or to the key to which the ledger has
-     *     switched already
-     * <tr><td>{@code next} is cancelled or dropped, or {@code cancelled} changes<td>until the ledger has switched
-     * <tr><td>only the key's form changes<td>without a pending rotation, if no chain in a member's file has the key
-     * <tr><td>{@code next} is replaced, or the chain is removed while it has one<td>never
-     * </table>
-     */
+    /// As the other method, with the rules of a rotation, for which the ledger is needed.
+    ///
+    /// | Change of a chain that is not removed    | Allowed                                          |
+    /// |------------------------------------------|--------------------------------------------------|
+    /// | to [ChainDefinition#rotated]             | once the ledger has switched to that key         |
+    /// | `next` is set                            | to a key that no other chain and no mark has (1) |
+    /// | `next` is cancelled or dropped           | until the ledger has switched                    |
+    /// | `cancelled` changes                      | until the ledger has switched                    |
+    /// | only the key's form changes              | without a pending rotation (2)                   |
+    /// | `next` is replaced                       | never                                            |
+    /// | the chain is removed while it has `next` | never                                            |
+    ///
+    /// 1. Or to the key to which the ledger has switched already.
+    /// 2. And only if no chain in a member's file has the key.
     public static void requireAllowed(Collection<ChainDefinition> all, ChainDefinition wanted, LedgerState ledger) {
         Optional<ChainDefinition> found = all.stream()
                 .filter(one -> one.id().equals(wanted.id()) && !one.removed())

@@ -7,22 +7,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Decides whether a member accepts a definition from the log.
- *
- * <table>
- * <caption>Each of these refuses it</caption>
- * <tr><th>finding<th>protects against
- * <tr><td>it is kept under another name than it states<td>a definition that was moved to another chain
- * <tr><td>it is of another cluster, or no CA of this cluster has issued the certificate to its signer<td>forgery
- * <tr><td>its signer is a witness, a listener or no member, or the certificate is revoked<td>a member that may not define
- * <tr><td>its number is above the index of its log entry<td>a number that no later definition could exceed
- * <tr><td>it differs from the accepted definition, and its number is not higher<td>a replay
- * <tr><td>it is based on an older definition than the accepted one<td>a replay through a member that missed a change
- * </table>
- *
- * @param revoked serial numbers of certificates, in hex
- */
+/// Decides whether a member accepts a definition from the log. Each of these findings refuses it:
+///
+/// | Finding                                                   | Protects against                               |
+/// |-----------------------------------------------------------|------------------------------------------------|
+/// | it is kept under another name than it states              | a definition that was moved to another chain   |
+/// | it is of another cluster                                  | forgery                                        |
+/// | no CA of this cluster has issued its signer's certificate | forgery                                        |
+/// | its signer is a witness, a listener or no member          | a member that may not define                   |
+/// | its signer's certificate is revoked                       | a member that may not define                   |
+/// | its number is above the index of its log entry            | a number that no later definition could exceed |
+/// | it differs from the accepted one, without a higher number | a replay                                       |
+/// | it is based on an older definition than the accepted one  | a replay through a member that missed a change |
+///
+/// @param revoked serial numbers of certificates, in hex
 public record DefinitionTrust(
         String clusterId, Set<MemberId> voters, List<X509Certificate> authorities, Set<String> revoked) {
     /** Why the definition in this entry is not accepted in the place of the accepted one; empty if it is. */

@@ -26,18 +26,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Every key file and share file of a home, whether a chain uses its key or not. Reading needs no passphrase, changes
- * nothing, and works beside a running member. Immutable.
- *
- * <table>
- * <caption>How long a file is listed</caption>
- * <tr><td>a table under {@code [providers]} names it<td>as long as the table exists
- * <tr><td>its table was deleted<td>as long as the file has the key
- * <tr><td>it is in {@code pushed-keys/}<td>until {@code key delete}. If it disappears, it is listed as missing, unless
- *     the member has the key in another place
- * </table>
- */
+/// Every key file and share file of a home, whether a chain uses its key or not. Reading needs no passphrase, changes
+/// nothing, and works beside a running member. Immutable.
+///
+/// | File                                 | How long it is listed           |
+/// |--------------------------------------|---------------------------------|
+/// | a table under `[providers]` names it | as long as the table exists     |
+/// | its table was deleted                | as long as the file has the key |
+/// | it is in `pushed-keys/`              | until `key delete`              |
+///
+/// If a pushed file disappears, it is listed as missing, unless the member has the key in another place.
 public final class KeyInventory {
     private static final Pattern PUSHED_NAME = Pattern.compile("([0-9A-F]{40})(?:-compressed)?\\.(key|share)");
 
