@@ -219,7 +219,7 @@ public final class DeviceConsensusKey implements ConsensusKey {
     }
 
     private ByteString firstOf(ByteString bytes, ByteString signature) {
-        ByteString kept = first.computeIfAbsent(Sha256.hex(bytes.toByteArray()), hash -> signature);
+        ByteString kept = first.computeIfAbsent(Sha256.hex(bytes.toByteArray()), _ -> signature);
         if (first.size() > REMEMBERED) {
             first.remove(first.keySet().iterator().next());
         }
@@ -367,14 +367,14 @@ public final class DeviceConsensusKey implements ConsensusKey {
             task.result.orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
             try {
                 executor.execute(task);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 task.fail(
                         executor.isShutdown()
                                 ? "the key is closed"
                                 : QUEUE + " signing requests are already queued for this key");
             }
             // A device that hangs would fill the queue with requests that nobody waits for.
-            task.result.whenComplete((done, failure) -> executor.remove(task));
+            task.result.whenComplete((_, _) -> executor.remove(task));
             return task.result;
         }
 
@@ -391,7 +391,7 @@ public final class DeviceConsensusKey implements ConsensusKey {
             });
             try {
                 executor.execute(end);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // Closed before.
             }
             executor.shutdown();

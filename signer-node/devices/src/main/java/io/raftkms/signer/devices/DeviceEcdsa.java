@@ -67,7 +67,7 @@ public final class DeviceEcdsa {
         BigInteger[] numbers;
         try {
             numbers = StandardDSAEncoding.INSTANCE.decode(ORDER, answer);
-        } catch (IOException | RuntimeException malformed) {
+        } catch (IOException | RuntimeException _) {
             return ByteString.EMPTY;
         }
         return signature(key, digest, numbers[0], numbers[1]);

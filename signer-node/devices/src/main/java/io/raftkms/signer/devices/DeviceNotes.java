@@ -59,7 +59,7 @@ public final class DeviceNotes {
     /** The public key that this key had when its device last answered and it was configured with this type. */
     Optional<ConsensusPublicKey> publicKey(String keyName, KeyType type) {
         return Optional.of(subject(keyName, type))
-                .filter(subject -> ofMember)
+                .filter(_ -> ofMember)
                 .flatMap(this::read)
                 .filter(text -> text.matches("[0-9a-f]{" + 2 * type.publicKeyBytes() + "}"))
                 .map(text -> new ConsensusPublicKey(type, ByteString.fromHex(text)));
@@ -91,7 +91,7 @@ public final class DeviceNotes {
             String text = new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
             String first = subject + "\n";
             return text.startsWith(first) ? Optional.of(text.substring(first.length())) : Optional.empty();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             LOG.warn("ignoring {}, which cannot be read: {}", file, PlainCause.of(e));

@@ -45,7 +45,7 @@ public final class KeyRing implements AutoCloseable {
      *     that were opened before are closed
      */
     public static KeyRing load(List<KeySettings> all, KeyStores store) throws KeyFaultException {
-        return load(all, store, settings -> false, WaitingForDevices.NOBODY);
+        return load(all, store, _ -> false, WaitingForDevices.NOBODY);
     }
 
     /**
@@ -137,7 +137,7 @@ public final class KeyRing implements AutoCloseable {
         }
         for (String chainId : settings.chainIds()) {
             requireNew(chainId, settings.name(), publicKey);
-            places.computeIfAbsent(chainId, id -> new ArrayList<>()).add(new Place(settings.name(), key));
+            places.computeIfAbsent(chainId, _ -> new ArrayList<>()).add(new Place(settings.name(), key));
         }
     }
 
@@ -188,7 +188,7 @@ public final class KeyRing implements AutoCloseable {
         if (found.isEmpty()) {
             throw new KeyFaultException(MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key");
         }
-        return found.get(0).key;
+        return found.getFirst().key;
     }
 
     /**

@@ -67,7 +67,7 @@ public record StrayKeyFile(Path file, String what) {
                 keys.add(secrets.readUnchecked(share.path(), FileKind.KEY_SHARE, ShareFile::parse)
                         .publicKey());
                 own.add(share.path().toRealPath());
-            } catch (KeyFaultException | IOException reportedByTheStart) {
+            } catch (KeyFaultException | IOException _) {
                 continue;
             }
         }
@@ -78,7 +78,7 @@ public record StrayKeyFile(Path file, String what) {
                     secrets.readUnchecked(file, FileKind.KEY_SHARE, content -> what(content, keys))
                             .ifPresent(what -> found.add(new StrayKeyFile(file, what)));
                 }
-            } catch (KeyFaultException | IOException noKeyFile) {
+            } catch (KeyFaultException | IOException _) {
                 continue;
             }
         }
@@ -123,7 +123,7 @@ public record StrayKeyFile(Path file, String what) {
                         files.add(entry);
                     }
                 }
-            } catch (IOException | DirectoryIteratorException unreadable) {
+            } catch (IOException | DirectoryIteratorException _) {
                 continue;
             }
         }

@@ -43,7 +43,7 @@ public final class OwnProgram {
         Properties release = new Properties();
         try (InputStream in = Files.newInputStream(home.resolve("release"))) {
             release.load(in);
-        } catch (IOException | IllegalArgumentException unreadable) {
+        } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();
         }
         // Only the runtime version names a distribution's own revision, and older releases of Java lack it.
@@ -123,7 +123,7 @@ public final class OwnProgram {
     public static Optional<String> startOf(long pid) {
         try {
             return Optional.of("ticks " + stat(Long.toString(pid))[START_TIME]);
-        } catch (IOException noProc) {
+        } catch (IOException _) {
             return ProcessHandle.of(pid)
                     .flatMap(process -> process.info().startInstant())
                     .map(start -> "second " + start.getEpochSecond());
@@ -161,7 +161,7 @@ public final class OwnProgram {
                     !stat[4].equals("0"),
                     proc(process, "comm").strip(),
                     Stream.of(proc(process, "cmdline").split("\0")).skip(1).toList()));
-        } catch (IOException hidden) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

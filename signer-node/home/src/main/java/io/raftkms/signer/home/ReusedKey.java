@@ -57,7 +57,7 @@ public record ReusedKey(Path identity, Path consensus, Optional<ConsensusPublicK
     private static Optional<ConsensusPublicKey> publicKey(Reading reading) {
         try (SecretSeed seed = reading.read()) {
             return Optional.of(seed.publicKey());
-        } catch (KeyFaultException e) {
+        } catch (KeyFaultException _) {
             return Optional.empty();
         }
     }

@@ -91,7 +91,7 @@ public final class StartLine {
                     .map(file -> file.toString().endsWith(SERVICE) ? file : file.getParent())
                     .map(unit -> unit.getFileName().toString().replaceFirst("\\.service(\\.d)?$", ""))
                     .findFirst();
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException _) {
             return Optional.empty();
         }
     }
@@ -99,7 +99,7 @@ public final class StartLine {
     private static String text(Path unit) {
         try {
             return Files.readString(unit);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return "";
         }
     }
@@ -110,7 +110,7 @@ public final class StartLine {
             String owner = Files.getOwner(configuration.getParent()).getName();
             boolean other = !owner.equals("root") && !owner.equals(System.getProperty("user.name"));
             return other ? "sudo -u " + ShellWord.of(owner) + " " : "";
-        } catch (IOException | UnsupportedOperationException unknown) {
+        } catch (IOException | UnsupportedOperationException _) {
             return "";
         }
     }

@@ -209,9 +209,9 @@ public final class AwsKmsDevice implements KeyDevice {
         } catch (SdkException e) {
             refused = true;
             throw caller.faults().noCredentials(e);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw caller.faults().of(AwsFaults.LATE_CREDENTIALS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw caller.faults().of("did not answer before the call was interrupted");
         }

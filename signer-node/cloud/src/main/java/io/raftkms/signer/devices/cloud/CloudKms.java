@@ -69,7 +69,7 @@ final class CloudKms {
             }
             try {
                 return read(type, ByteString.copyFrom(Base64.getMimeDecoder().decode(matcher.group(1))));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return Optional.empty();
             }
         }

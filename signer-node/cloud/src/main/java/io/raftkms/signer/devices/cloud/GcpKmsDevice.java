@@ -125,7 +125,7 @@ public final class GcpKmsDevice implements KeyDevice {
         String options = "--purpose asymmetric-signing --default-algorithm "
                 + (ecdsa ? "ec-sign-secp256k1-sha256 --protection-level hsm" : "ec-sign-ed25519");
         return PublicKeyInfo.read(type(), pem)
-                .filter(key -> algorithm.equals(ecdsa ? SECP256K1 : ED25519))
+                .filter(_ -> algorithm.equals(ecdsa ? SECP256K1 : ED25519))
                 .orElseThrow(() -> service.fault(
                         CloudKms.otherCurve(type(), algorithm.equals(ED25519), algorithm.equals(SECP256K1), options)));
     }
@@ -134,7 +134,7 @@ public final class GcpKmsDevice implements KeyDevice {
         byte[] content = secrets.readForDevice(file, FileKind.SERVICE_ACCOUNT_KEY);
         try {
             return ServiceAccountCredentials.fromStream(new ByteArrayInputStream(content));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // Without a cause: a parser can quote what it read.
             throw new KeyUnusableException(
                     "Google Cloud KMS: " + file + " is not a service account key file; download a JSON key for the"
@@ -148,14 +148,14 @@ public final class GcpKmsDevice implements KeyDevice {
     private GoogleCredentials ofEnvironment(Duration patience) throws KeyUnusableException {
         try {
             return search.answer(patience);
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found. Set"
                     + " credentials_file or GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account."
                     + " Alternatively, attach a service account to this host");
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new KeyUnusableException("Google Cloud KMS: no credentials were found in time; set"
                     + " credentials_file, or check that the metadata service of this host answers");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new KeyUnusableException("Google Cloud KMS: interrupted while looking for credentials");
         }
@@ -208,7 +208,7 @@ public final class GcpKmsDevice implements KeyDevice {
     private byte[] decoded(String base64) throws KeyUnusableException {
         try {
             return Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw damaged("signature");
         }
     }

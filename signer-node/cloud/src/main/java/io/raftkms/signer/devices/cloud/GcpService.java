@@ -99,7 +99,7 @@ final class GcpService implements AutoCloseable {
         String root = base.getPath().replaceAll("/+$", "");
         try {
             return new URI(base.getScheme(), base.getAuthority(), root + "/v1/" + key + method, null, null);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw fault("has an invalid resource name");
         }
     }
@@ -110,12 +110,12 @@ final class GcpService implements AutoCloseable {
         try {
             Duration left = Duration.ofNanos(end - System.nanoTime());
             return parsed(BoundedCall.send(http, request.build(), LONGEST_ANSWER, left));
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw fault("did not answer in time; check the connection from this host to " + base.getAuthority());
         } catch (ExecutionException e) {
             throw fault("is unreachable: no connection to " + base.getAuthority() + " (" + PlainCause.of(e)
                     + "); check the network, DNS, firewall and endpoint");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw fault("did not answer before the call was interrupted");
         }
@@ -124,7 +124,7 @@ final class GcpService implements AutoCloseable {
     private static Answer parsed(HttpResponse<byte[]> response) {
         try {
             return new Answer(response.statusCode(), Json.LENIENT.readTree(response.body()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new Answer(response.statusCode(), MissingNode.getInstance());
         }
     }
@@ -218,7 +218,7 @@ final class GcpService implements AutoCloseable {
             });
             try {
                 return headers.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 throw new KeyUnusableException(
                         "Google Cloud KMS: the token server did not answer in time; check the connection from this"
                                 + " host to oauth2.googleapis.com");
@@ -230,7 +230,7 @@ final class GcpService implements AutoCloseable {
                                 ? "the token server has no TLS certificate that Java on this host trusts"
                                 : "check that the service account key still exists and that this"
                                         + " host's clock is correct"));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new KeyUnusableException("Google Cloud KMS: interrupted while waiting for an access token");
             }

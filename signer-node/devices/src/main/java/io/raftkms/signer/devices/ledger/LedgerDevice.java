@@ -219,7 +219,7 @@ public final class LedgerDevice implements KeyDevice {
         Path find() throws KeyUnusableException {
             List<Path> found = found();
             if (found.size() == 1) {
-                return found.get(0);
+                return found.getFirst();
             }
             throw new KeyUnusableException(
                     found.isEmpty()
@@ -248,7 +248,7 @@ public final class LedgerDevice implements KeyDevice {
             try (InputStream descriptor = Files.newInputStream(entry.resolve("device/report_descriptor"))) {
                 return Files.readString(entry.resolve("device/uevent")).contains(VENDOR)
                         && Arrays.equals(descriptor.readNBytes(FOR_APPS.length), FOR_APPS);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         }
@@ -285,7 +285,7 @@ public final class LedgerDevice implements KeyDevice {
         Answer exchange(byte[] command, Duration limit) throws IOException {
             CompletableFuture<Void> answered =
                     new CompletableFuture<Void>().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<Void> unused = answered.whenComplete((nothing, late) -> {
+            CompletableFuture<Void> unused = answered.whenComplete((_, late) -> {
                 if (late != null) {
                     close();
                 }
@@ -356,7 +356,7 @@ public final class LedgerDevice implements KeyDevice {
         public void close() {
             try {
                 device.close();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Nothing was promised to anybody.
             }
         }

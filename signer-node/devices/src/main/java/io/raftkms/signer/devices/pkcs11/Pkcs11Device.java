@@ -214,7 +214,7 @@ public final class Pkcs11Device implements KeyDevice {
             Optional<Curve> curve;
             try {
                 curve = session.attribute(key, Attribute.EC_PARAMS).flatMap(Curve::of);
-            } catch (CryptokiException notShown) {
+            } catch (CryptokiException _) {
                 // The first signature shows whether the key fits.
                 return;
             }
@@ -233,7 +233,7 @@ public final class Pkcs11Device implements KeyDevice {
                 if (type == KeyType.ED25519 && e.value() == ReturnValue.MECHANISM_INVALID) {
                     try {
                         return proof(session, key, Cryptoki.EDDSA_OF_LUNA, input);
-                    } catch (CryptokiException notLuna) {
+                    } catch (CryptokiException _) {
                         // The first answer says more.
                     }
                 }
@@ -260,7 +260,7 @@ public final class Pkcs11Device implements KeyDevice {
             settings.id().ifPresent(id -> wanted.add(new Attribute(Attribute.ID, id.toByteArray())));
             List<Long> found = session.find(wanted);
             if (found.size() == 1) {
-                return found.get(0);
+                return found.getFirst();
             }
             if (found.size() > 1) {
                 throw new KeyUnusableException("several keys match: " + names(session, found)

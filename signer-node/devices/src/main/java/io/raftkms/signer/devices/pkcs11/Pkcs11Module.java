@@ -81,7 +81,7 @@ final class Pkcs11Module {
         }
         try {
             functions.finish();
-        } catch (CryptokiException e) {
+        } catch (CryptokiException _) {
             // What is broken is initialised again in any case.
         }
     }
@@ -127,7 +127,7 @@ final class Pkcs11Module {
                     .filter(token -> token.label().equals(label))
                     .toList();
             if (fitting.size() == 1) {
-                return fitting.get(0);
+                return fitting.getFirst();
             }
             if (fitting.size() > 1) {
                 throw new KeyUnusableException("several tokens have this label: " + names(fitting)
@@ -170,7 +170,7 @@ final class Pkcs11Module {
         public void close() {
             try {
                 functions.closeSession(handle);
-            } catch (CryptokiException e) {
+            } catch (CryptokiException _) {
                 // Then it is gone already.
             } finally {
                 module.release();
@@ -288,7 +288,7 @@ final class Pkcs11Module {
                         .findFirst()
                         .map(Token::triesLeft)
                         .orElse("");
-            } catch (CryptokiException e) {
+            } catch (CryptokiException _) {
                 return "";
             }
         }

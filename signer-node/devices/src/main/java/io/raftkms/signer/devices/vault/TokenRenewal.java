@@ -53,7 +53,7 @@ final class TokenRenewal {
         this.secrets = secrets;
         this.nanoTime = nanoTime;
         this.namespaces = upwards(server.namespace());
-        this.origin = namespaces.get(0);
+        this.origin = namespaces.getFirst();
     }
 
     private static List<Optional<String>> upwards(Optional<String> namespace) {

@@ -142,7 +142,7 @@ public final class VaultDevice implements KeyDevice {
                 byte[] bytes =
                         Base64.getDecoder().decode(found.path("public_key").asText());
                 return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(bytes));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw wrong("has no Ed25519 public key");
             }
         }
@@ -165,7 +165,7 @@ public final class VaultDevice implements KeyDevice {
             }
             try {
                 return ByteString.copyFrom(Base64.getDecoder().decode(text.substring(prefix.length())));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw wrong("returned a signature that is not base64");
             }
         }

@@ -315,7 +315,7 @@ final class VaultServer implements AutoCloseable {
                 return new KeyUnusableException(
                         this + " is sealed, for example after a restart: unseal it with `operator unseal`");
             }
-        } catch (KeyUnusableException e) {
+        } catch (KeyUnusableException _) {
             // The first answer has to do.
         }
         return plain(path, answer);
@@ -351,7 +351,7 @@ final class VaultServer implements AutoCloseable {
             JsonNode body;
             try {
                 body = Json.LENIENT.readTree(bytes);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Its message may quote the answer, which may have the token.
                 body = MissingNode.getInstance();
             }

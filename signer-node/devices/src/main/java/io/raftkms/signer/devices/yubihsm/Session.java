@@ -91,7 +91,7 @@ final class Session implements AutoCloseable {
     private static void end(Connector connector, SecureChannel channel) {
         try (channel) {
             connector.exchange(channel.authenticated(AUTHENTICATE_SESSION, new byte[SecureChannel.CRYPTOGRAM]));
-        } catch (KeyUnusableException e) {
+        } catch (KeyUnusableException _) {
             // The device frees it after 30 s.
         }
     }
@@ -165,7 +165,7 @@ final class Session implements AutoCloseable {
             if (!ended) {
                 send(CLOSE_SESSION, new byte[0]);
             }
-        } catch (KeyUnusableException | RefusedException e) {
+        } catch (KeyUnusableException | RefusedException _) {
             // The device frees it after 30 s.
         } finally {
             channel.close();
@@ -247,7 +247,7 @@ final class Session implements AutoCloseable {
                 HttpRequest request = HttpRequest.newBuilder(URI.create(address + "/connector/status"))
                         .build();
                 return new String(whole(request).body(), StandardCharsets.UTF_8).contains("NO_DEVICE");
-            } catch (KeyUnusableException e) {
+            } catch (KeyUnusableException _) {
                 return false;
             }
         }

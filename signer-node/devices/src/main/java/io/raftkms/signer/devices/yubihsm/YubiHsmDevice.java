@@ -77,7 +77,7 @@ public final class YubiHsmDevice implements KeyDevice {
     private static Optional<FileTime> written(Path file) {
         try {
             return Optional.of(Files.getLastModifiedTime(file));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Reading it says what is wrong.
             return Optional.empty();
         }

@@ -44,7 +44,7 @@ public final class AuditAnchor {
             return text.isBlank() ? Optional.empty() : Optional.of(AuditHead.parse(text));
         } catch (NotTextException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

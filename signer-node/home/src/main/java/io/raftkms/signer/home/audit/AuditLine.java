@@ -115,9 +115,9 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
                         fields.path("kind").asText(),
                         fields);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new AuditFormatException("it is not a JSON object");
-        } catch (DateTimeException | IllegalArgumentException e) {
+        } catch (DateTimeException | IllegalArgumentException _) {
             throw new AuditFormatException("its number or time is not valid");
         }
         throw new AuditFormatException("it lacks required fields");
@@ -208,7 +208,7 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
                         files.add(new AuditFile(entry, Long.parseLong(name.group(1)), again));
                     }
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 return List.of();
             }
             files.sort(Comparator.comparingLong(AuditFile::firstSeq).thenComparingInt(AuditFile::again));
@@ -223,7 +223,7 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         public long size() throws IOException {
             try {
                 return Files.size(path);
-            } catch (NoSuchFileException gone) {
+            } catch (NoSuchFileException _) {
                 return 0;
             }
         }

@@ -26,7 +26,7 @@ public final class AuditReader {
                 }
                 try {
                     lines.accept(AuditLine.parse(line.bytes()));
-                } catch (AuditFormatException damaged) {
+                } catch (AuditFormatException _) {
                     unreadable.incrementAndGet();
                 }
             });

@@ -81,7 +81,7 @@ public final class AuditVerification {
         List<AuditFile> files = AuditFile.in(directory);
         for (AuditFile next : files) {
             read(next);
-            boolean justCreated = next.equals(files.get(files.size() - 1)) && next.firstSeq() == head().seq() + 1;
+            boolean justCreated = next.equals(files.getLast()) && next.firstSeq() == head().seq() + 1;
             if (number == 0 && !justCreated) {
                 found("the file is empty");
             } else if (number == 0) {

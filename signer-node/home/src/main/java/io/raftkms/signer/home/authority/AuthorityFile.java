@@ -71,7 +71,7 @@ public record AuthorityFile(Path file) {
         try {
             certificate.verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException another) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

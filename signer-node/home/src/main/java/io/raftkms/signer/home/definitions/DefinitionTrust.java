@@ -65,7 +65,7 @@ public record DefinitionTrust(
         try {
             definition.envelope().requireBy(clusterId, statement.member(), statement.madeAt(), authorities);
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.of("its certificate was not issued to its signer by this cluster's CA");
         }
     }

@@ -61,7 +61,7 @@ public record SalvagedDefinitions(
                             BinaryOperator.maxBy(Comparator.comparingLong(
                                     one -> one.statement().number())));
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 refused.add("a definition was skipped: it has no valid signature, or cannot be read");
             }
         }

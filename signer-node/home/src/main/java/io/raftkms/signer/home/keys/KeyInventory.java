@@ -119,7 +119,7 @@ public final class KeyInventory {
     private static boolean isSameFile(Path one, Path other) {
         try {
             return one.equals(other) || one.toRealPath().equals(other.toRealPath());
-        } catch (IOException gone) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -153,7 +153,7 @@ public final class PushedKeys {
     public String splitId(ConsensusPublicKey key) {
         try {
             return secrets.readUnchecked(splitFile(key), FileKind.KEY_SHARE, KeyPayload::splitIdIn);
-        } catch (KeyFaultException none) {
+        } catch (KeyFaultException _) {
             return null;
         }
     }

@@ -33,7 +33,7 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
             read(path, secrets)
                     .map(ShareFile::publicKey)
                     .ifPresent(
-                            key -> pairs.add(new SecondShareFile(key, firsts.computeIfAbsent(key, any -> path), path)));
+                            key -> pairs.add(new SecondShareFile(key, firsts.computeIfAbsent(key, _ -> path), path)));
         }
         firsts.forEach((key, first) -> {
             Path pushed = PushedKeys.shareFile(configuration, key);
@@ -62,7 +62,7 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
     private boolean differs() {
         try {
             return !first.toRealPath().equals(second.toRealPath());
-        } catch (IOException gone) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -70,7 +70,7 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
     private static Optional<ShareFile> read(Path file, SecretFile secrets) {
         try {
             return Optional.of(secrets.readUnchecked(file, FileKind.KEY_SHARE, ShareFile::parse));
-        } catch (KeyFaultException reportedWhenOpened) {
+        } catch (KeyFaultException _) {
             return Optional.empty();
         }
     }

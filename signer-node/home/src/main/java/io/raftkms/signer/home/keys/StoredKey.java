@@ -140,7 +140,7 @@ public record StoredKey(
     private StoredKey of(
             KeySettings opening, Optional<ConsensusPublicKey> key, boolean isEncrypted, int needed, int own) {
         Optional<String> shown = key.map(one -> ConsensusAddress.of(one).hex())
-                .or(() -> address.filter(named -> origin == KeyOrigin.PUSHED));
+                .or(() -> address.filter(_ -> origin == KeyOrigin.PUSHED));
         return new StoredKey(origin, opening, shown, key, isEncrypted, needed, own, Optional.empty());
     }
 

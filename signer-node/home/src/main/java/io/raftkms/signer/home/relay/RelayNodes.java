@@ -64,7 +64,7 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
         Map<String, List<ValidatorSettings>> tables = new LinkedHashMap<>();
         configuration
                 .validators()
-                .forEach(node -> tables.computeIfAbsent(node.chainId(), chain -> new ArrayList<>())
+                .forEach(node -> tables.computeIfAbsent(node.chainId(), _ -> new ArrayList<>())
                         .add(node));
         Map<String, RelayChain> byId = new LinkedHashMap<>();
         defined.forEach(chain -> byId.put(chain.id(), chain));
@@ -96,7 +96,7 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
         for (ValidatorSettings node : wanted) {
             String owner = inFile.test(node)
                     ? node.chainId()
-                    : owners.computeIfAbsent(loopbackPort(node).orElseThrow(), port -> node.chainId());
+                    : owners.computeIfAbsent(loopbackPort(node).orElseThrow(), _ -> node.chainId());
             if (owner.equals(node.chainId())) {
                 nodes.add(node);
             } else {

@@ -63,7 +63,7 @@ public final class RelayStart {
         new SecretFile(ProcessGroups.ofThisProcess())
                 .requirePrivate(configuration.tls().key());
         // The failed call names the cause, too, and is logged only once.
-        return RelayTls.load(configuration.tls(), clock, (fault, detail) -> LOG.debug(detail));
+        return RelayTls.load(configuration.tls(), clock, (_, detail) -> LOG.debug(detail));
     }
 
     /** The peer ports that a start would ask: those that the relay knew last, else those in its file. */

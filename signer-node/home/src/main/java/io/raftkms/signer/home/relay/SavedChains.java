@@ -36,7 +36,7 @@ public record SavedChains(Path file) {
             }
             RelayChain.requireValid(content.chains());
             return content.chains();
-        } catch (NoSuchFileException nothingSaved) {
+        } catch (NoSuchFileException _) {
             return List.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("asking the members for the chains, because {} cannot be used: {}", file, PlainCause.of(e));

@@ -31,7 +31,7 @@ public record SavedMembers(Path file, Executor writing) {
     public Optional<List<SocketAddressText>> read() {
         try {
             return Optional.of(parse(Files.readAllBytes(file)));
-        } catch (NoSuchFileException nothingSaved) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("using the members in relay.toml, because {} cannot be used: {}", file, PlainCause.of(e));

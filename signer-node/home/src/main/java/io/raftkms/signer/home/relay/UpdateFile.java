@@ -61,7 +61,7 @@ public final class UpdateFile implements AutoCloseable {
                 .lines()
                 .filter(line -> line.startsWith(entry + " "))
                 .map(line -> line.substring(entry.length() + 1))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** The old process deletes the file if it gives up. A new process that it could not kill must exit then. */
