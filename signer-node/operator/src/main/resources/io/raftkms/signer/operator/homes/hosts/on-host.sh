@@ -292,9 +292,11 @@ replaces_running_member() { [ "$step" = upgrade ] && [ "$name" != :relay ] && ru
 
 # A new version can be stricter than the running one. It checks the home before it is installed, so the old version can also start again.
 check_home() { # PROGRAM
-  local said
-  said=$(runuser -u raftkms -- "$1" config check "$home/$config" 2>&1 </dev/null 9>&-) ||
-    fail "The new version refuses $home, so it was not installed. The member keeps running."$'\n'"$said"
+  local said codes device_faults='RK-1210|RK-1206'
+  said=$(runuser -u raftkms -- "$1" config check "$home/$config" 2>&1 </dev/null 9>&-) && return
+  # A key's device may answer only to the service, which has the unit's variables and groups. The cluster's health covers the keys.
+  codes=$(grep -oE 'RK-[0-9]{4}' <<<"$said") && ! grep -qvxE "$device_faults" <<<"$codes" && return
+  fail "The new version refuses $home, so it was not installed. The member keeps running."$'\n'"$said"
 }
 
 # Installs the package's missing dependencies, such as Java. needrestart must not restart a member or a validator node meanwhile.
