@@ -167,6 +167,7 @@ class SudoTest {
     private Outcome run(List<String> options, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + Project.root().resolve("deploy/build/dist/jvm.options"),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 reachableClassPath(),
