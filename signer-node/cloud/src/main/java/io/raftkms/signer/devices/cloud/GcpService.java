@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 
 /** Calls the REST interface of Google Cloud KMS for one key. Time limits cover the whole answer. */
-final class GcpService {
+final class GcpService implements AutoCloseable {
     private static final int OK = 200;
     private static final int LONGEST_ANSWER = 64 * 1024;
 
@@ -49,9 +49,10 @@ final class GcpService {
         }
     }
 
-    /** One for the life of the key: its threads end only when it is forgotten. */
-    private final HttpClient http;
+    private volatile HttpClient http;
+    private volatile boolean closed;
 
+    private final Duration connect;
     private final URI base;
     private final String key;
 
@@ -59,7 +60,27 @@ final class GcpService {
     GcpService(URI base, String key, Duration connect) {
         this.base = base;
         this.key = key;
-        this.http = BoundedCall.client().connectTimeout(connect).build();
+        this.connect = connect;
+        this.http = newClient();
+    }
+
+    private HttpClient newClient() {
+        return BoundedCall.client().connectTimeout(connect).build();
+    }
+
+    /** Replaces a closed client. An open client stays, with its connections. */
+    void reopen() {
+        if (closed) {
+            http = newClient();
+            closed = false;
+        }
+    }
+
+    /** Aborts all calls, until {@link #reopen()}. {@link HttpClient#close} would wait for them. */
+    @Override
+    public void close() {
+        closed = true;
+        http.shutdownNow();
     }
 
     Answer get(String method, GcpTokens tokens, Duration limit) throws KeyUnusableException {
@@ -78,7 +99,7 @@ final class GcpService {
         String root = base.getPath().replaceAll("/+$", "");
         try {
             return new URI(base.getScheme(), base.getAuthority(), root + "/v1/" + key + method, null, null);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw fault("has an invalid resource name");
         }
     }
@@ -89,12 +110,12 @@ final class GcpService {
         try {
             Duration left = Duration.ofNanos(end - System.nanoTime());
             return parsed(BoundedCall.send(http, request.build(), LONGEST_ANSWER, left));
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw fault("did not answer in time; check the connection from this host to " + base.getAuthority());
         } catch (ExecutionException e) {
             throw fault("is unreachable: no connection to " + base.getAuthority() + " (" + PlainCause.of(e)
                     + "); check the network, DNS, firewall and endpoint");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw fault("did not answer before the call was interrupted");
         }
@@ -103,7 +124,7 @@ final class GcpService {
     private static Answer parsed(HttpResponse<byte[]> response) {
         try {
             return new Answer(response.statusCode(), Json.LENIENT.readTree(response.body()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new Answer(response.statusCode(), MissingNode.getInstance());
         }
     }
@@ -197,7 +218,7 @@ final class GcpService {
             });
             try {
                 return headers.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 throw new KeyUnusableException(
                         "Google Cloud KMS: the token server did not answer in time; check the connection from this"
                                 + " host to oauth2.googleapis.com");
@@ -209,7 +230,7 @@ final class GcpService {
                                 ? "the token server has no TLS certificate that Java on this host trusts"
                                 : "check that the service account key still exists and that this"
                                         + " host's clock is correct"));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new KeyUnusableException("Google Cloud KMS: interrupted while waiting for an access token");
             }

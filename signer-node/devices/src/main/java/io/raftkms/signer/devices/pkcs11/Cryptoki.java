@@ -2,8 +2,8 @@ package io.raftkms.signer.devices.pkcs11;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,35 +84,10 @@ interface Cryptoki {
      * @param flags {@code CKF_...}
      */
     record Token(long slot, String label, String serial, long flags) {
-        /** Size of {@code CK_TOKEN_INFO} on 64-bit Linux. */
-        static final int INFO_BYTES = 208;
-
         private static final long INITIALIZED = 0x400;
         private static final long FEW_TRIES_LEFT = 0x10000;
         private static final long ONE_TRY_LEFT = 0x20000;
         private static final long LOCKED = 0x40000;
-
-        private static final int LABEL_BYTES = 32;
-        private static final int SERIAL_AT = 80;
-        private static final int SERIAL_BYTES = 16;
-        private static final int FLAGS_AT = 96;
-
-        /**
-         * Reads a {@code CK_TOKEN_INFO}.
-         *
-         * @param info {@link #INFO_BYTES} long
-         */
-        static Token of(long slot, byte[] info) {
-            long flags = ByteBuffer.wrap(info).order(ByteOrder.nativeOrder()).getLong(FLAGS_AT);
-            return new Token(slot, text(info, 0, LABEL_BYTES), text(info, SERIAL_AT, SERIAL_BYTES), flags);
-        }
-
-        /** Texts are filled up with blanks; some makers use zeros. */
-        private static String text(byte[] info, int offset, int length) {
-            return new String(info, offset, length, StandardCharsets.UTF_8)
-                    .replace('\0', ' ')
-                    .stripTrailing();
-        }
 
         /** An empty slot of a software token also looks like a token. */
         boolean isInitialized() {
@@ -249,18 +224,13 @@ interface Cryptoki {
 
         /** Whether a module that has no better code may mean that the message is too long. */
         boolean mayBeLengthError() {
-            return switch (this) {
-                case ARGUMENTS_BAD, DATA_INVALID, BUFFER_TOO_SMALL -> true;
-                default -> false;
-            };
+            return EnumSet.of(ARGUMENTS_BAD, DATA_INVALID, BUFFER_TOO_SMALL).contains(this);
         }
 
         /** Whether a login failed because of the PIN: the same one will fail again, and may lock the token. */
         boolean blamesPin() {
-            return switch (this) {
-                case PIN_INCORRECT, PIN_INVALID, PIN_LEN_RANGE, PIN_EXPIRED, PIN_LOCKED -> true;
-                default -> false;
-            };
+            return EnumSet.of(PIN_INCORRECT, PIN_INVALID, PIN_LEN_RANGE, PIN_EXPIRED, PIN_LOCKED)
+                    .contains(this);
         }
     }
 }

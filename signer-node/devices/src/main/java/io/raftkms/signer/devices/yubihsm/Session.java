@@ -42,7 +42,7 @@ final class Session implements AutoCloseable {
     /**
      * Opens a session.
      *
-     * @param connector belongs to the session from now on
+     * @param connector belongs to the session, if this method returns one
      * @param id of the authentication key
      * @param key stays the caller's
      * @throws WrongPasswordException if the device has another password for this key
@@ -91,7 +91,7 @@ final class Session implements AutoCloseable {
     private static void end(Connector connector, SecureChannel channel) {
         try (channel) {
             connector.exchange(channel.authenticated(AUTHENTICATE_SESSION, new byte[SecureChannel.CRYPTOGRAM]));
-        } catch (KeyUnusableException e) {
+        } catch (KeyUnusableException _) {
             // The device frees it after 30 s.
         }
     }
@@ -104,7 +104,18 @@ final class Session implements AutoCloseable {
             case SESSIONS_FULL ->
                 device + " has no free session: all 16 are in use. Stop other programs that use the device, and"
                         + " wait 30 s";
-            default -> device + " did not open a session: " + error;
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    INSUFFICIENT_PERMISSIONS,
+                    LOG_FULL,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> device + " did not open a session: " + error;
         };
     }
 
@@ -154,10 +165,11 @@ final class Session implements AutoCloseable {
             if (!ended) {
                 send(CLOSE_SESSION, new byte[0]);
             }
-        } catch (KeyUnusableException | RefusedException e) {
+        } catch (KeyUnusableException | RefusedException _) {
             // The device frees it after 30 s.
         } finally {
             channel.close();
+            connector.close();
         }
     }
 
@@ -168,7 +180,7 @@ final class Session implements AutoCloseable {
     }
 
     /** Passes messages to the device through the HTTP interface of yubihsm-connector. For one thread. */
-    static final class Connector {
+    static final class Connector implements AutoCloseable {
         /** More than the longest answer of a device. */
         private static final int MAX_ANSWER = 8192;
 
@@ -235,7 +247,7 @@ final class Session implements AutoCloseable {
                 HttpRequest request = HttpRequest.newBuilder(URI.create(address + "/connector/status"))
                         .build();
                 return new String(whole(request).body(), StandardCharsets.UTF_8).contains("NO_DEVICE");
-            } catch (KeyUnusableException e) {
+            } catch (KeyUnusableException _) {
                 return false;
             }
         }
@@ -264,6 +276,12 @@ final class Session implements AutoCloseable {
             }
             return "the connection to the yubihsm-connector at " + address + " failed (" + PlainCause.of(failure)
                     + "): check that the connector is running";
+        }
+
+        /** Aborts a call that hangs. {@link HttpClient#close} would wait for it. */
+        @Override
+        public void close() {
+            http.shutdownNow();
         }
 
         @Override

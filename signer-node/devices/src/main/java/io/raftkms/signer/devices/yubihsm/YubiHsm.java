@@ -79,15 +79,22 @@ public final class YubiHsm implements AutoCloseable {
         try (AuthenticationKey key = AuthenticationKey.of(password)) {
             Connector connector = new Connector(address);
             connector.setTimeLimit(limit);
-            return new YubiHsm(Session.open(connector, authKey, key), authKey);
+            try {
+                return new YubiHsm(Session.open(connector, authKey, key), authKey);
+            } catch (KeyUnusableException | WrongPasswordException | RuntimeException e) {
+                connector.close();
+                throw e;
+            }
         }
     }
 
     /** What a device says about itself to everybody, without a password. */
     public static YubiHsmDescription detect(URI address, Duration limit) throws KeyUnusableException {
-        Connector connector = new Connector(address);
-        connector.setTimeLimit(limit);
-        Message answer = connector.exchange(new Message(DEVICE_INFO, new byte[0]));
+        Message answer;
+        try (Connector connector = new Connector(address)) {
+            connector.setTimeLimit(limit);
+            answer = connector.exchange(new Message(DEVICE_INFO, new byte[0]));
+        }
         if (answer.code() != DEVICE_INFO + Message.ANSWER) {
             throw new KeyUnusableException("the YubiHSM 2 at " + address + " returned no device information: "
                     + answer.error().orElse(DeviceError.UNKNOWN));
@@ -165,7 +172,18 @@ public final class YubiHsm implements AutoCloseable {
                                 + " capability sign-eddsa. Both keys need that capability. Create or import the"
                                 + " affected key again with sign-eddsa",
                         e);
-            default -> new KeyUnusableException(session + " " + failed + ": " + reason(e), e);
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSIONS_FULL,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    LOG_FULL,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> new KeyUnusableException(session + " " + failed + ": " + reason(e), e);
         };
     }
 
@@ -175,7 +193,18 @@ public final class YubiHsm implements AutoCloseable {
                 "the device's audit log is full. The device is configured to refuse commands until the"
                         + " log is read";
             case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the required capability";
-            default -> e.error().toString();
+            case INVALID_COMMAND,
+                    INVALID_DATA,
+                    INVALID_SESSION,
+                    AUTHENTICATION_FAILED,
+                    SESSIONS_FULL,
+                    SESSION_FAILED,
+                    STORAGE_FAILED,
+                    WRONG_LENGTH,
+                    OBJECT_NOT_FOUND,
+                    INVALID_ID,
+                    OBJECT_EXISTS,
+                    UNKNOWN -> e.error().toString();
         };
     }
 
