@@ -439,6 +439,24 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         return shouldInstallSnapshot(true) ? super.shouldInstallSnapshot() : null;
     }
 
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return super.shouldInstallSnapshot(hasSnapshot) || wouldSendWithoutPrevious();
+    }
+
+    /**
+     * Whether Ratis would send the first entry of the log without naming the purged entry before it. Ratis does that if
+     * the follower's snapshot ends there, but it assumes a snapshot up to entry 0 for every follower that has received
+     * none. Such a follower would keep its own entry 0 unchecked, even if it came from a deposed leader.
+     */
+    private boolean wouldSendWithoutPrevious() {
+        long next = getFollower().getNextIndex();
+        return next == getFollower().getSnapshotIndex() + 1
+                && next < getRaftLog().getNextIndex()
+                && next == getRaftLog().getStartIndex()
+                && getPrevious(next) == null;
+    }
+
     private void install(SnapshotInfo snapshot) throws InterruptedException {
         long last = snapshot.getTermIndex().getIndex();
         if (!failures.isFailing(Step.SNAPSHOT)) {

@@ -1,5 +1,8 @@
 package io.raftkms.consensus.ratis;
 
+import org.apache.ratis.server.protocol.TermIndex;
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Field;
@@ -23,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FollowerAppenderTest {
     private final List<String> callsToRatis = new ArrayList<>();
 
+    /** Answers by interface and method, such as {@code RaftLog.getStartIndex}. */
+    private final Map<String, Object> answers = new HashMap<>();
+
     @ParameterizedTest
     @CsvSource({"SUCCESS, true", "INCONSISTENCY, true", "NOT_LEADER, false"})
     void onlyAFollowerThatAcceptsTheLeaderRenewsItsLease(AppendResult result, boolean renews) throws Exception {
@@ -39,10 +45,29 @@ class FollowerAppenderTest {
                 .isEqualTo(renews);
     }
 
-    /** Records each call, and answers it with an empty value. */
+    /** The leader has purged only entry 0. The follower has never received a snapshot, which Ratis notes as index 0. */
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void sendsASnapshotInsteadOfEntriesWithoutAPreviousEntry(long followerNeeds, boolean snapshot) {
+        answers.put("RaftLog.getStartIndex", 1L);
+        answers.put("RaftLog.getNextIndex", 9L);
+        answers.put("RaftLog.getTermIndex", followerNeeds == 1 ? null : TermIndex.valueOf(2, 1));
+        answers.put("SnapshotInfo.getTermIndex", TermIndex.valueOf(2, 5));
+        answers.put("FollowerInfo.getNextIndex", followerNeeds);
+        FollowerAppender appender = new FollowerAppender(
+                stub(RaftServer.Division.class), stub(LeaderState.class), stub(FollowerInfo.class), null, () -> false);
+
+        assertThat(appender.shouldInstallSnapshot() != null).isEqualTo(snapshot);
+    }
+
+    /** Records each call, and answers it from {@link #answers} or with an empty value. */
     private <T> T stub(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
             callsToRatis.add(method.getName());
+            String call = type.getSimpleName() + "." + method.getName();
+            if (answers.containsKey(call)) {
+                return answers.get(call);
+            }
             Class<?> returned = method.getReturnType();
             if (returned.isInterface()) {
                 return stub(returned);
