@@ -40,8 +40,11 @@ public final class DivisionWatch implements Runnable {
     /** Looking for a starting election pauses all threads, so an ordinary start must not cause that check. */
     private static final Duration START_CHECKED_AFTER = Duration.ofSeconds(1);
 
-    /** The most time that one check counts against an election. If the process was suspended, one check proves little. */
+    /** The most time that one check counts toward a limit. If the process was suspended, one check proves little. */
     private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
+
+    /** How long a group that is closing may take to report a more precise fault; see {@link GroupRecord#closing}. */
+    private static final Duration CLOSING_REPORTS_WITHIN = Duration.ofSeconds(3);
 
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -56,6 +59,7 @@ public final class DivisionWatch implements Runnable {
     private long checkedAt;
     private long nanosWithoutElection;
     private long nanosWithoutStart;
+    private long nanosClosing;
     private boolean halted;
 
     /**
@@ -89,6 +93,9 @@ public final class DivisionWatch implements Runnable {
             return;
         }
         LifeCycle.State group = division.getInfo().getLifeCycleState();
+        if (group == LifeCycle.State.CLOSING && mayStillReport()) {
+            return;
+        }
         if (isOver(group) || isOver(server.getLifeCycleState())) {
             halted = true;
             closed.accept("Ratis closed the group; its state is " + group);
@@ -115,10 +122,20 @@ public final class DivisionWatch implements Runnable {
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
     }
 
-    private boolean electionIsMissing() {
+    private boolean mayStillReport() {
+        nanosClosing += nanosSinceLastCheck();
+        return nanosClosing <= CLOSING_REPORTS_WITHIN.toNanos();
+    }
+
+    private long nanosSinceLastCheck() {
         long now = nanoTime.getAsLong();
         long step = Math.min(now - checkedAt, LONGEST_STEP.toNanos());
         checkedAt = now;
+        return step;
+    }
+
+    private boolean electionIsMissing() {
+        long step = nanosSinceLastCheck();
         if (!division.getInfo().isCandidate() || electionRuns.getAsBoolean()) {
             nanosWithoutElection = 0;
             nanosWithoutStart = 0;

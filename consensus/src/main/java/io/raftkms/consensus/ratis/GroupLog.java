@@ -202,13 +202,23 @@ public interface GroupLog {
          * it uses the membership anyway.
          */
         private void asGroupOfSnapshot(LogEntryProto group, AppendEntriesRequestProto sent) throws IOException {
-            division.getRaftServer()
-                    .installSnapshot(InstallSnapshotRequestProto.newBuilder()
-                            .setServerRequest(sent.getServerRequest())
-                            .setLeaderTerm(0)
-                            .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
-                            .setLastRaftConfigurationLogEntryProto(group)
-                            .build());
+            InstallSnapshotRequestProto refused = InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(sent.getServerRequest())
+                    .setLeaderTerm(0)
+                    .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+                    .setLastRaftConfigurationLogEntryProto(group)
+                    .build();
+            MembershipWrites.awaitApplied(division);
+            RaftConfiguration before = division.getRaftConf();
+            try {
+                division.getRaftServer().installSnapshot(refused);
+            } catch (IOException e) {
+                MembershipWrites.reportIfAdopted(division, before, group);
+                // If only the file has failed, the state machine has repaired it.
+                if (!isInEffect(group.getIndex())) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -192,6 +192,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
+        groups.attachTo(division());
         groups.requireLoaded(division().getRaftConf().getLogEntryIndex());
         SerialVoteFile votes = SerialVoteFile.install(raftStorage, failStop, this::logOpened);
         voteFailStop = votes::haltAfterWrite;
@@ -315,8 +316,16 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
-        snapshots.pause();
-        super.close();
+        try {
+            long applied = getLastAppliedTermIndex().getIndex();
+            // Up to a received snapshot, the log may have entries that were never committed.
+            if (installing.isEmpty() && applied >= published) {
+                groups.closing(applied);
+            }
+        } finally {
+            snapshots.pause();
+            super.close();
+        }
     }
 
     private void load() throws IOException {

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import java.util.function.BiConsumer;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -139,7 +140,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new OneAtATimeInterceptor(),
                 listenerTimer,
                 joiningVoter,
-                new GroupInterceptor(groups, groupRecord::arriving),
+                new GroupInterceptor(groups, groupRecord::arriving, (message, delivery) -> groupRecord.deliver(message, delivery::run)),
                 new CommitBoundInterceptor());
         this.connections = NettyUtils.newEventLoopGroup("raft-port-" + self.name(), CONNECTION_THREADS, true);
     }
@@ -459,11 +460,17 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     static final class GroupInterceptor extends MessageCheck {
         private final KnownGroups groups;
         private final Consumer<InstallSnapshotRequestProto> beforeInstallation;
+        private final BiConsumer<InstallSnapshotRequestProto, Runnable> snapshotDelivery;
         private final RepeatedFailures rejections = new RepeatedFailures();
 
-        GroupInterceptor(KnownGroups groups, Consumer<InstallSnapshotRequestProto> beforeInstallation) {
+        /** @param snapshotDelivery runs the delivery of each snapshot message; see {@link GroupRecord#deliver} */
+        GroupInterceptor(
+                KnownGroups groups,
+                Consumer<InstallSnapshotRequestProto> beforeInstallation,
+                BiConsumer<InstallSnapshotRequestProto, Runnable> snapshotDelivery) {
             this.groups = groups;
             this.beforeInstallation = beforeInstallation;
+            this.snapshotDelivery = snapshotDelivery;
         }
 
         @Override
@@ -488,17 +495,20 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
 
         @Override
         void deliver(Object message, Runnable delivery) {
-            if (message instanceof AppendEntriesRequestProto append) {
-                groups.sent(append.getEntriesList());
-                delivery.run();
-                groups.restoreDropped(append);
-                return;
+            switch (message) {
+                case AppendEntriesRequestProto append -> {
+                    groups.sent(append.getEntriesList());
+                    delivery.run();
+                    groups.restoreDropped(append);
+                }
+                case InstallSnapshotRequestProto install -> {
+                    if (install.getSnapshotChunk().getDone()) {
+                        beforeInstallation.accept(install);
+                    }
+                    snapshotDelivery.accept(install, delivery);
+                }
+                default -> delivery.run();
             }
-            if (message instanceof InstallSnapshotRequestProto install
-                    && install.getSnapshotChunk().getDone()) {
-                beforeInstallation.accept(install);
-            }
-            delivery.run();
         }
     }
 

@@ -47,7 +47,7 @@ class GroupInterceptorTest {
         stream.onMessage(good);
         stream.onHalfClose();
 
-        assertThat(delivered).containsExactly("recorded", good);
+        assertThat(delivered).containsExactly("recorded", good, "saved");
         assertThat(call.closed().map(Status::getCode)).contains(Status.Code.FAILED_PRECONDITION);
     }
 
@@ -68,7 +68,10 @@ class GroupInterceptorTest {
     }
 
     private <Q, R> ServerCall.Listener<Q> intercepted(RecordedCall<Q, R> through) {
-        return new GroupInterceptor(groups, last -> delivered.add("recorded"))
+        return new GroupInterceptor(groups, _ -> delivered.add("recorded"), (_, delivery) -> {
+                    delivery.run();
+                    delivered.add("saved");
+                })
                 .interceptCall(through, new Metadata(), (call, headers) -> new ServerCall.Listener<>() {
                     @Override
                     public void onMessage(Q message) {

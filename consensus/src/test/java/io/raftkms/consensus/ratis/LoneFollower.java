@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import org.apache.ratis.statemachine.StateMachine;
 import io.raftkms.consensus.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,12 +40,16 @@ final class LoneFollower implements AutoCloseable {
     private final RaftServer.Division division;
 
     public LoneFollower(Path directory) throws Exception {
-        this(directory, null);
+        this(directory, (ThreadGroup) null);
+    }
+
+    LoneFollower(Path directory, StateMachine stateMachine) throws Exception {
+        this(directory, RaftPeerRole.FOLLOWER, Duration.ofMinutes(1), null, stateMachine);
     }
 
     public LoneFollower(Path directory, ThreadGroup threads) throws Exception {
         // A long timeout, so that it does not stand for election during the test.
-        this(directory, RaftPeerRole.FOLLOWER, Duration.ofMinutes(1), threads);
+        this(directory, RaftPeerRole.FOLLOWER, Duration.ofMinutes(1), threads, new BaseStateMachine());
     }
 
     /**
@@ -53,10 +58,10 @@ final class LoneFollower implements AutoCloseable {
      * @param silence the time without a leader after which it stands for election, once it is a voter
      */
     public static LoneFollower listener(Path directory, Duration silence, ThreadGroup threads) throws Exception {
-        return new LoneFollower(directory, RaftPeerRole.LISTENER, silence, threads);
+        return new LoneFollower(directory, RaftPeerRole.LISTENER, silence, threads, new BaseStateMachine());
     }
 
-    private LoneFollower(Path directory, RaftPeerRole role, Duration silence, ThreadGroup threads) throws Exception {
+    private LoneFollower(Path directory, RaftPeerRole role, Duration silence, ThreadGroup threads, StateMachine stateMachine) throws Exception {
         List<Integer> ports = FreePorts.take(3);
         List<RaftPeer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -78,7 +83,7 @@ final class LoneFollower implements AutoCloseable {
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf("a"))
                 .setGroup(RaftGroup.valueOf(GROUP, peers))
-                .setStateMachine(new BaseStateMachine())
+                .setStateMachine(stateMachine)
                 .setProperties(properties)
                 .setThreadGroup(threads)
                 .setOption(RaftStorage.StartupOption.FORMAT)
