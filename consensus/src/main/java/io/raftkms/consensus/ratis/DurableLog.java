@@ -57,19 +57,21 @@ public final class DurableLog {
      */
     void attachTo(RaftLog log) throws IOException {
         try {
-            Object writer = field(log, "fileLogWorker").get(log);
+            Object writer = writerOf(log);
             long loaded = log.getFlushIndex();
             written(loaded);
-            field(writer, "flushIndex").set(writer, new FlushIndex(loaded));
+            FinalField.set(writer, "flushIndex", new FlushIndex(loaded));
+        } catch (IllegalAccessException e) {
+            throw new IOException(e.getMessage(), e);
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot guard the flush index of the log in this version of Ratis", e);
         }
     }
 
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
+    private static Object writerOf(RaftLog log) throws ReflectiveOperationException {
+        Field field = log.getClass().getDeclaredField("fileLogWorker");
         field.setAccessible(true);
-        return field;
+        return field.get(log);
     }
 
     /** Called when the files are durable up to this index. They may still hold entries that memory has replaced. */

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.DivisionProperties;
@@ -28,9 +27,7 @@ public final class ElectionTimeoutMax {
     /** Sets the upper bound. It applies from the next wait. */
     public static void set(DivisionProperties properties, Duration max) {
         try {
-            Field field = properties.getClass().getDeclaredField(FIELD);
-            field.setAccessible(true);
-            field.set(properties, TimeDuration.valueOf(max.toMillis(), TimeUnit.MILLISECONDS));
+            FinalField.set(properties, FIELD, TimeDuration.valueOf(max.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn("cannot change the election timeout; it stays at {}", properties.maxRpcTimeout(), e);
         }
