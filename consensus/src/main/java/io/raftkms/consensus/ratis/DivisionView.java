@@ -68,7 +68,7 @@ public final class DivisionView {
                         info.isLeaderReady() && !steppingDown && caughtUp.getAsBoolean());
             case CANDIDATE -> new Leadership(RaftRole.CANDIDATE, Optional.empty(), term, false);
             case LISTENER -> new Leadership(RaftRole.LISTENER, leader(info), term, false);
-            default -> new Leadership(RaftRole.FOLLOWER, leader(info), term, false);
+            case FOLLOWER, UNRECOGNIZED -> new Leadership(RaftRole.FOLLOWER, leader(info), term, false);
         };
     }
 

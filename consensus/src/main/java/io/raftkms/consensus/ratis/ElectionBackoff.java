@@ -59,7 +59,11 @@ public final class ElectionBackoff {
             long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, ElectionRole role) {
         /** Whether this member leads, and its majority may depend on one slow answer. */
         boolean needsPatience() {
-            return role == ElectionRole.LEADER_WITHOUT_A_MEMBER || (role == ElectionRole.LEADER && appliedTerm < term);
+            return switch (role) {
+                case LEADER_WITHOUT_A_MEMBER -> true;
+                case LEADER -> appliedTerm < term;
+                case OTHER -> false;
+            };
         }
     }
 

@@ -512,7 +512,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                     onFollowerTerm(reply.getTerm());
                     return false;
                 }
-                default -> throw new IOException("it replied " + reply.getResult());
+                case IN_PROGRESS, CONF_MISMATCH, SNAPSHOT_INSTALLED, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED, UNRECOGNIZED ->
+                    throw new IOException("it replied " + reply.getResult());
             }
         }
         return true;
@@ -559,7 +560,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 long asked = sent.map(Unanswered.Sent::firstEntry).orElse(RaftLog.INVALID_LOG_INDEX);
                 refused(reply, asked);
             }
-            default -> throw new IllegalStateException("unexpected result " + reply.getResult());
+            case UNRECOGNIZED -> throw new IllegalStateException("unexpected result " + reply.getResult());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         notifyLogAppender();

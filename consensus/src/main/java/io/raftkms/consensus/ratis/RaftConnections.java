@@ -117,7 +117,7 @@ public final class RaftConnections {
             }
             case READY -> confirm(member, opened);
             case CONNECTING -> channel.notifyWhenStateChanged(state, () -> followAttempt(member, opened, channel));
-            default -> {}
+            case IDLE, SHUTDOWN -> {}
         }
     }
 
@@ -157,13 +157,21 @@ public final class RaftConnections {
     }
 
     private void record(RaftPeer member, List<ManagedChannel> probed, ProbeOutcome outcome) {
-        if (outcome == ProbeOutcome.ANSWERED) {
-            callable.add(member.getId());
-            silent.remove(member.getId());
-            return;
+        switch (outcome) {
+            case ANSWERED -> {
+                callable.add(member.getId());
+                silent.remove(member.getId());
+            }
+            case FAILED -> callable.remove(member.getId());
+            case SILENT -> {
+                callable.remove(member.getId());
+                reconnectSilent(member, probed);
+            }
         }
-        callable.remove(member.getId());
-        if (outcome == ProbeOutcome.SILENT && channelsTo(member).equals(probed)) {
+    }
+
+    private void reconnectSilent(RaftPeer member, List<ManagedChannel> probed) {
+        if (channelsTo(member).equals(probed)) {
             if (silent.add(member.getId())) {
                 LOG.warn("{} does not answer on its Raft port; reconnecting", member.getId());
             }

@@ -243,22 +243,14 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
 
         /** Returns an empty envelope for a message that Raft does not send, so that the message is refused. */
         private static RaftRpcRequestProto envelope(Object message) {
-            if (message instanceof AppendEntriesRequestProto append) {
-                return append.getServerRequest();
-            }
-            if (message instanceof RequestVoteRequestProto vote) {
-                return vote.getServerRequest();
-            }
-            if (message instanceof InstallSnapshotRequestProto install) {
-                return install.getServerRequest();
-            }
-            if (message instanceof StartLeaderElectionRequestProto election) {
-                return election.getServerRequest();
-            }
-            if (message instanceof ReadIndexRequestProto read) {
-                return read.getServerRequest();
-            }
-            return RaftRpcRequestProto.getDefaultInstance();
+            return switch (message) {
+                case AppendEntriesRequestProto append -> append.getServerRequest();
+                case RequestVoteRequestProto vote -> vote.getServerRequest();
+                case InstallSnapshotRequestProto install -> install.getServerRequest();
+                case StartLeaderElectionRequestProto election -> election.getServerRequest();
+                case ReadIndexRequestProto read -> read.getServerRequest();
+                default -> RaftRpcRequestProto.getDefaultInstance();
+            };
         }
     }
 
