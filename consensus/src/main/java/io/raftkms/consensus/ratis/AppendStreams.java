@@ -50,8 +50,8 @@ final class AppendStreams {
     /** @param channels the channels to the follower: the first for entries, the last for heartbeats */
     AppendStreams(List<ManagedChannel> channels) {
         this.channels = channels;
-        this.entries = call(channels.get(0));
-        this.heartbeats = call(channels.get(channels.size() - 1));
+        this.entries = call(channels.getFirst());
+        this.heartbeats = call(channels.getLast());
     }
 
     private static ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call(ManagedChannel channel) {

@@ -35,7 +35,7 @@ record AppliedLedger(LedgerState state, long index) {
                 }
             }
             return expected;
-        } catch (RaftLogIOException | UnknownEntryException e) {
+        } catch (RaftLogIOException | UnknownEntryException _) {
             return state;
         }
     }

@@ -149,7 +149,7 @@ public final class CallerInterceptor implements ServerInterceptor {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate
                     ? Optional.of(certificate)
                     : Optional.empty();
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }

@@ -463,7 +463,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             LOG.info("sending the snapshot up to log entry {} to {}", last, getFollowerId());
         }
         try (SnapshotCall call =
-                new SnapshotCall(channels.to(getFollower().getPeer()).get(0))) {
+                new SnapshotCall(channels.to(getFollower().getPeer()).getFirst())) {
             if (!sendAll(call, snapshot)) {
                 return;
             }
@@ -725,7 +725,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         synchronized Optional<Sent> answered(long callId) {
             answers = true;
             Optional<Sent> sent = Optional.ofNullable(requests.remove(callId));
-            sent.filter(Sent::hasEntries).ifPresent(one -> withEntries--);
+            sent.filter(Sent::hasEntries).ifPresent(_ -> withEntries--);
             sent.ifPresent(one ->
                     window.measured(Duration.ofNanos(one.at().elapsedTime().toLong(TimeUnit.NANOSECONDS))));
             return sent;

@@ -8,7 +8,7 @@ import org.apache.ratis.metrics.Timekeeper;
 public final class FsyncTimer implements Timekeeper {
     private static final long NONE = 0;
 
-    private volatile LongConsumer listener = nanos -> {};
+    private volatile LongConsumer listener = _ -> {};
     private volatile long beganAt = NONE;
 
     /**

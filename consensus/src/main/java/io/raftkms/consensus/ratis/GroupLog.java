@@ -106,7 +106,7 @@ public interface GroupLog {
                     return entry != null && entry.hasConfigurationEntry()
                             ? OptionalLong.of(entry.getTerm())
                             : OptionalLong.empty();
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     return OptionalLong.empty();
                 }
             }
@@ -126,7 +126,7 @@ public interface GroupLog {
                 try {
                     LogEntryProto entry = division.getRaftLog().get(index);
                     return entry != null && !entry.hasConfigurationEntry();
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     return false;
                 }
             }

@@ -33,7 +33,7 @@ public final class GroupRecord {
     private final SnapshotInstallation installation;
     private final KnownGroups groups;
     private final FailStop failStop;
-    private volatile Consumer<TermIndex> beforeInstallation = snapshot -> {};
+    private volatile Consumer<TermIndex> beforeInstallation = _ -> {};
     private volatile RaftServer.Division division;
     private volatile boolean failed;
 

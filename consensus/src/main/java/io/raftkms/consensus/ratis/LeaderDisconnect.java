@@ -47,7 +47,7 @@ public final class LeaderDisconnect implements ServerInterceptor {
     private final Predicate<RaftPeerId> isWitness;
     private final ScheduledExecutorService timer;
     private volatile RaftServer.@Nullable Division division;
-    private volatile Predicate<RaftPeerId> isConnected = member -> true;
+    private volatile Predicate<RaftPeerId> isConnected = _ -> true;
 
     /** @param timer may have to wait for Ratis's monitor, and so for the disk; not shut down here */
     public LeaderDisconnect(FailoverBudget budget, Predicate<RaftPeerId> isWitness, ScheduledExecutorService timer) {
@@ -113,7 +113,7 @@ public final class LeaderDisconnect implements ServerInterceptor {
                     () -> !isConnected.test(leader) && standIfSilent(raft, term, silence),
                     wait.toNanos(),
                     TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException closing) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("the leader's connection closed during shutdown");
         }
     }

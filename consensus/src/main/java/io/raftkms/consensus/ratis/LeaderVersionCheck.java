@@ -104,8 +104,8 @@ public final class LeaderVersionCheck implements ServerInterceptor {
     private CompletableFuture<Optional<Status>> awaitedVerdict(SSLSession connection, MemberId caller) {
         return verdicts.compute(
                         connection,
-                        (same, asked) -> asked == null || asked.isCompletedExceptionally() ? ask(caller) : asked)
-                .exceptionally(noAnswer -> UNKNOWN);
+                        (_, asked) -> asked == null || asked.isCompletedExceptionally() ? ask(caller) : asked)
+                .exceptionally(_ -> UNKNOWN);
     }
 
     private CompletableFuture<Optional<Status>> ask(MemberId caller) {
@@ -127,7 +127,7 @@ public final class LeaderVersionCheck implements ServerInterceptor {
     private static String versionIn(byte[] facts) {
         try {
             return JSON.readTree(facts).path("version").asText();
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -419,10 +419,10 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                     timer.join(LIMIT.toMillis());
                 }
                 return timers.stream().noneMatch(Thread::isAlive);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return false;
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (ExecutionException | TimeoutException _) {
                 return false;
             }
         }

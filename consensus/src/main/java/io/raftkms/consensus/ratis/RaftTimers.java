@@ -42,7 +42,7 @@ public final class RaftTimers extends MetricRegistries {
      * @param member the name that Ratis uses for the member in its group
      */
     public static FsyncTimer fsync(String member) {
-        return FSYNCS.computeIfAbsent(member, name -> new FsyncTimer());
+        return FSYNCS.computeIfAbsent(member, _ -> new FsyncTimer());
     }
 
     @Override
