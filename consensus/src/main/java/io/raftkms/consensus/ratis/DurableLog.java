@@ -9,27 +9,25 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Says up to which entry this member's log is durable. No other class may answer that question (decision 0129).
- *
- * <p>Ratis's own flush index is wrong during a truncation. Ratis replaces the entries in memory immediately, but lowers
- * the index only when its log writer has changed the files. This class therefore takes the place of that index inside
- * Ratis. Ratis uses the index as the leader's own share of a majority, and as the limit of every member's commit index.
- * So a member applies and announces only entries that are on its own disk.
- *
- * <table>
- *   <caption>Events that change the answer</caption>
- *   <tr><th>event<th>the answer becomes
- *   <tr><td>the start<td>the end of the log or of the snapshot. The start checks have rewritten and fsynced them
- *   <tr><td>an fsync of the log ends<td>its last entry, but no entry that a queued truncation removes
- *   <tr><td>a truncation is queued<td>at most the last entry that stays. Ratis holds the log's write lock, so neither
- *       a new entry nor a commit can come first
- *   <tr><td>a received snapshot is installed<td>its last entry. The snapshot is durable, and the log was idle
- *   <tr><td>a purge<td>unchanged: a durable snapshot contains the purged entries
- * </table>
- *
- * <p>The answer is a single value, so no event can fall between two reads of it.
- */
+/// Says up to which entry this member's log is durable. No other class may answer that question (decision 0129).
+///
+/// Ratis's own flush index is wrong during a truncation. Ratis replaces the entries in memory immediately, but lowers
+/// the index only when its log writer has changed the files. This class therefore takes the place of that index inside
+/// Ratis. Ratis uses the index as the leader's own share of a majority, and as the limit of every member's commit
+/// index. So a member applies and announces only entries that are on its own disk.
+///
+/// | Event                            | The answer becomes                                            |
+/// |----------------------------------|---------------------------------------------------------------|
+/// | the start                        | the end of the log or of the snapshot                         |
+/// | an fsync of the log ends         | its last entry, but no entry that a queued truncation removes |
+/// | a truncation is queued           | at most the last entry that stays                             |
+/// | a received snapshot is installed | its last entry. The snapshot is durable, and the log was idle |
+/// | a purge                          | unchanged: a durable snapshot contains the purged entries     |
+///
+/// The start checks have rewritten and fsynced the log and the snapshot. Ratis queues a truncation under the log's
+/// write lock, so neither a new entry nor a commit can come first.
+///
+/// The answer is a single value, so no event can fall between two reads of it.
 @NullMarked
 public final class DurableLog {
     /** The first index that each queued or running truncation removes, oldest first. Guarded by this object. */

@@ -11,25 +11,26 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Chooses the upper bound of the election timeout. On overloaded hosts an election can take longer than the configured
- * timeout. Each candidate then ends the term of the previous one, and no leader emerges. The more members there are, the
- * more likely this is.
- *
- * <table>
- * <caption>The upper bound</caption>
- * <tr><td>a new term begins after two or more terms without a commit<td>doubled, up to {@link FailoverBudget#longestBackoff}
- * <tr><td>one leader has lasted for {@link #SETTLED}<td>halved, down to the configured value
- * <tr><td>nothing was committed since this member started, or no leader was heard for {@link #SETTLED}<td>at least
- *     {@link FailoverBudget#patientElection}, because even a pre-vote may need more time
- * <tr><td>this process is {@link PauseWatch#isStarved starved}<td>at least {@link FailoverBudget#starvedElection}
- * <tr><td>this member leads in a term younger than {@link FailoverBudget#WARM}, and has not yet committed anything or is
- *     disconnected from a member<td>at least {@link FailoverBudget#newLeaderPatience}, so that it steps down later
- * </table>
- *
- * <p>A new term needs a majority's pre-votes, so a member that is cut off does not double its timeout. The lower bound
- * never changes, because the leader's lease depends on it. For use by one thread.
- */
+/// Chooses the upper bound of the election timeout. On overloaded hosts an election can take longer than the configured
+/// timeout. Each candidate then ends the term of the previous one, and no leader emerges. The more members there are,
+/// the more likely this is.
+///
+/// | Situation                                                       | The upper bound is                   |
+/// |-----------------------------------------------------------------|--------------------------------------|
+/// | a new term begins after two or more terms without a commit      | doubled, up to `longestBackoff`      |
+/// | one leader has lasted for [#SETTLED]                            | halved, down to the configured value |
+/// | nothing was committed since this member started                 | at least `patientElection`           |
+/// | no leader was heard for [#SETTLED]                              | at least `patientElection`           |
+/// | this process is [starved][PauseWatch#isStarved]                 | at least `starvedElection`           |
+/// | this member is a new leader that has not yet committed anything | at least `newLeaderPatience`         |
+/// | this member is a new leader that is disconnected from a member  | at least `newLeaderPatience`         |
+///
+/// The limits come from [FailoverBudget]. `patientElection` applies because even a pre-vote may need more time. A
+/// leader is new while its term is younger than [FailoverBudget#WARM], and `newLeaderPatience` makes it step down
+/// later.
+///
+/// A new term needs a majority's pre-votes, so a member that is cut off does not double its timeout. The lower bound
+/// never changes, because the leader's lease depends on it. For use by one thread.
 public final class ElectionBackoff {
     private static final Duration SETTLED = FailoverBudget.SETTLED;
 

@@ -15,19 +15,17 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Lets a follower's reply confirm only entries that are fsynced. Ratis waits for the fsync only if the request itself
- * added the entries to the log. If the leader sends them again over a new stream, Ratis finds them in memory and
- * acknowledges them immediately. The leader could then commit an entry that is on its own disk alone.
- *
- * <table>
- *   <caption>Replies to entries and heartbeats</caption>
- *   <tr><td>acknowledgement of entries<td>held back until they are fsynced; the usual acknowledgement never waits
- *   <tr><td>refusal of entries that do not fit the log<td>sent with a commit index that is fsynced, because {@link
- *       FollowerAppender} counts that index as acknowledged
- *   <tr><td>any other reply<td>sent: it confirms no entry
- * </table>
- */
+/// Lets a follower's reply confirm only entries that are fsynced. Ratis waits for the fsync only if the request itself
+/// added the entries to the log. If the leader sends them again over a new stream, Ratis finds them in memory and
+/// acknowledges them immediately. The leader could then commit an entry that is on its own disk alone.
+///
+/// | Reply to entries or a heartbeat            | It is                                                       |
+/// |--------------------------------------------|-------------------------------------------------------------|
+/// | acknowledgement of entries                 | held back until they are fsynced; the usual one never waits |
+/// | refusal of entries that do not fit the log | sent with a commit index that is fsynced                    |
+/// | any other reply                            | sent: it confirms no entry                                  |
+///
+/// [FollowerAppender] counts the commit index of a refusal as acknowledged.
 @NullMarked
 final class FsyncedReplies implements ServerInterceptor {
     /** Tells the leader that this follower holds its acknowledgements back. A leader refuses a follower without it. */

@@ -133,17 +133,14 @@ public interface GroupLog {
         };
     }
 
-    /**
-     * Restores a membership that is in the log but that Ratis no longer uses.
-     *
-     * <table>
-     *   <caption>How it is delivered</caption>
-     *   <tr><td>not known to be committed<td>as an entry that the leader sends again: Ratis finds it in its log and
-     *       uses it
-     *   <tr><td>committed<td>Ratis ignores such an entry, so the membership is sent with a snapshot of an earlier
-     *       term. Ratis refuses the snapshot but uses the membership (decision 0056)
-     * </table>
-     */
+    /// Restores a membership that is in the log but that Ratis no longer uses.
+    ///
+    /// | The membership is         | It is delivered                         | Ratis then                       |
+    /// |---------------------------|-----------------------------------------|----------------------------------|
+    /// | not known to be committed | as an entry that the leader sends again | finds it in its log and uses it  |
+    /// | committed                 | with a snapshot of an earlier term      | refuses the snapshot but uses it |
+    ///
+    /// Ratis ignores a committed entry that is sent again (decision 0056).
     static final class GroupRedelivery {
         private final RaftServer.Division division;
 

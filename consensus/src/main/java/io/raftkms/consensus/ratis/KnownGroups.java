@@ -14,33 +14,34 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Remembers every membership that this member has seen, because Ratis forgets some. A membership takes effect as soon
- * as its configuration entry is in the log, but Ratis may drop it from memory when it receives a snapshot or entries,
- * even if it does not accept them (decision 0056).
- *
- * <table>
- *   <caption>A message from the leader that installs a snapshot and contains a membership</caption>
- *   <tr><td>the message has an older term than this member<td>not delivered: Ratis would refuse the snapshot but use
- *       the membership
- *   <tr><td>its membership is the one in effect, or a later one<td>delivered
- *   <tr><td>its membership is earlier; the message contains the whole snapshot, the log ends at or before the end of
- *       the snapshot, and the membership in effect is a log entry of an earlier term than the leader's<td>delivered:
- *       the leader never had that entry, so it is not committed, and it disappears together with the log
- *   <tr><td>its membership is earlier, in any other case<td>not delivered
- * </table>
- *
- * <table>
- *   <caption>Whether this member may count Raft votes using the membership in effect</caption>
- *   <tr><td>Raft is not running<td>no
- *   <tr><td>the log has a later configuration entry<td>no
- *   <tr><td>its index is beyond the end of the log, or the log has a different entry at its index: it came with a
- *       snapshot, from a leader that may not have committed it<td>no
- *   <tr><td>a later membership was applied, installed with a snapshot, or read from the membership file at startup, and
- *       the log has no other entry at its index<td>no
- *   <tr><td>otherwise<td>yes
- * </table>
- */
+/// Remembers every membership that this member has seen, because Ratis forgets some. A membership takes effect as soon
+/// as its configuration entry is in the log, but Ratis may drop it from memory when it receives a snapshot or entries,
+/// even if it does not accept them (decision 0056).
+///
+/// A message from the leader that installs a snapshot and contains a membership:
+///
+/// | Message                                  | Delivered                                                  |
+/// |------------------------------------------|------------------------------------------------------------|
+/// | it has an older term than this member    | no: Ratis would refuse the snapshot but use the membership |
+/// | its membership is in effect, or is later | yes                                                        |
+/// | its membership is earlier                | only if the snapshot replaces the membership in effect     |
+///
+/// A snapshot replaces the membership in effect if the message contains the whole snapshot, the log ends at or before
+/// the end of the snapshot, and that membership is a log entry of an earlier term than the leader's. The leader never
+/// had that entry, so it is not committed, and it disappears together with the log.
+///
+/// Whether this member may count Raft votes using the membership in effect:
+///
+/// | Situation                                                                              | May count |
+/// |----------------------------------------------------------------------------------------|-----------|
+/// | Raft is not running                                                                    | no        |
+/// | the log has a later configuration entry                                                | no        |
+/// | its index is beyond the end of the log, or the log has a different entry at its index  | no        |
+/// | a later membership is known, and the log has no other entry at that membership's index | no        |
+/// | otherwise                                                                              | yes       |
+///
+/// In the third case, the membership came with a snapshot, from a leader that may not have committed it. A membership
+/// is known if it was applied, installed with a snapshot, or read from the membership file at startup.
 public final class KnownGroups {
     private static final Logger LOG = LoggerFactory.getLogger(KnownGroups.class);
     /**

@@ -24,22 +24,20 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps this member from following a leader below the {@link UpgradeFloor}. {@link AppendStreams} checks followers.
- *
- * <p>This version marks its calls with a header. The Raft calls of 0.3.1 look like those of 0.3.0, so a caller without the
- * header is asked for its version on its peer port. The answer holds for one connection, which ends with the caller's
- * process.
- *
- * <table>
- *   <caption>Calls without the header</caption>
- *   <tr><td>entries, heartbeats and snapshots<td>wait for the answer, and are refused without one. A joining member
- *       accepts them, because the leader answers it only once it has caught up
- *   <tr><td>the probe of a connection<td>starts the question, so that a later failover does not wait for it
- *   <tr><td>elections, whose calls Ratis makes without the header in every version<td>never wait, and are refused once
- *       the caller is known to be below the floor
- * </table>
- */
+/// Keeps this member from following a leader below the [UpgradeFloor]. [AppendStreams] checks followers.
+///
+/// This version marks its calls with a header. The Raft calls of 0.3.1 look like those of 0.3.0, so a caller without
+/// the header is asked for its version on its peer port. The answer holds for one connection, which ends with the
+/// caller's process.
+///
+/// | Call without the header           | What happens                                                               |
+/// |-----------------------------------|----------------------------------------------------------------------------|
+/// | entries, heartbeats and snapshots | wait for the answer, and are refused without one                           |
+/// | the probe of a connection         | starts the question, so that a later failover does not wait for it         |
+/// | elections                         | never wait, and are refused once the caller is known to be below the floor |
+///
+/// A joining member accepts entries, heartbeats and snapshots without an answer, because the leader answers it only
+/// once it has caught up. Ratis makes the calls of an election without the header in every version.
 @NullMarked
 public final class LeaderVersionCheck implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderVersionCheck.class);

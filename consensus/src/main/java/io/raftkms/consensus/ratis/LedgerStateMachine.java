@@ -52,28 +52,22 @@ import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Connects the ledger to Ratis: decodes committed entries, passes them to the ledger and publishes the new state. Makes
- * no decisions itself.
- *
- * <table>
- *   <caption>Events that terminate the process</caption>
- *   <tr><th>event<th>fault
- *   <tr><td>entry of an unknown version or kind<td>{@link MessageCode#ENTRY_UNKNOWN}
- *   <tr><td>entry contradicts watermark or run record<td>the fault that they report
- *   <tr><td>the log is truncated below an entry that was applied, in this run or before
- *       <td>{@link MessageCode#WATERMARK_REGRESSION}
- *   <tr><td>an installed snapshot ends before the last applied entry<td>{@link MessageCode#WATERMARK_REGRESSION}
- *   <tr><td>anything else thrown while applying<td>{@link MessageCode#APPLY_FAILED}
- *   <tr><td>snapshot unreadable<td>{@link MessageCode#SNAPSHOT_DAMAGED}
- *   <tr><td>a snapshot or the log could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or
- *       {@link MessageCode#FILE_LIMIT}
- *   <tr><td>the membership file could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or
- *       {@link MessageCode#FILE_LIMIT}
- *   <tr><td>Ratis abandons the installation of a snapshot<td>{@link MessageCode#RAFT_CLOSED}
- *   <tr><td>Ratis shuts itself down<td>{@link MessageCode#RAFT_CLOSED}, or {@link MessageCode#MEMBER_REMOVED}
- * </table>
- */
+/// Connects the ledger to Ratis: decodes committed entries, passes them to the ledger and publishes the new state.
+/// Makes no decisions itself.
+///
+/// These events terminate the process with a [MessageCode]:
+///
+/// | Event                                                             | Fault                              |
+/// |-------------------------------------------------------------------|------------------------------------|
+/// | entry of an unknown version or kind                               | `ENTRY_UNKNOWN`                    |
+/// | entry contradicts watermark or run record                         | the fault that they report         |
+/// | the log is truncated below an entry applied in this run or before | `WATERMARK_REGRESSION`             |
+/// | an installed snapshot ends before the last applied entry          | `WATERMARK_REGRESSION`             |
+/// | anything else thrown while applying                               | `APPLY_FAILED`                     |
+/// | snapshot unreadable                                               | `SNAPSHOT_DAMAGED`                 |
+/// | a snapshot, the log or the membership file could not be written   | see [DiskFault#kind]               |
+/// | Ratis abandons the installation of a snapshot                     | `RAFT_CLOSED`                      |
+/// | Ratis shuts itself down                                           | `RAFT_CLOSED`, or `MEMBER_REMOVED` |
 public final class LedgerStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(LedgerStateMachine.class);
     private static final Duration IDLE_CHECKED_EVERY = Duration.ofMillis(5);

@@ -52,42 +52,47 @@ import org.apache.ratis.util.NettyUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The Raft port and the checks that every message passes before it reaches Ratis. The port accepts only Raft's own
- * messages, and only from members. With Ratis's client and admin services, any holder of a certificate could write to
- * the log or change the membership. Those services are never exposed; their functions are used only inside this
- * process. Ratis requires a server for each of them, so it gets servers without services, on addresses that exist only
- * inside this JVM.
- *
- * <table>
- *   <caption>The order of the checks, which safety depends on</caption>
- *   <tr><th>check<th>allows<th>reason for its place in the order
- *   <tr><td>{@link DurableVoteRpc}<td>a Raft vote in a reply, once it is durable<td>outermost: no reply can bypass
- *       it
- *   <tr><td>{@link FsyncedReplies}<td>an acknowledgement in a reply, once its entries are fsynced<td>must see every
- *       later check that ends the call
- *   <tr><td>{@link ReplyingStart}<td>every reply, with the id of this start<td>needs nothing
- *   <tr><td>{@link CallerInterceptor}<td>calls from members<td>identifies the caller for all later checks
- *   <tr><td>{@link RevokedInterceptor}<td>messages while the caller's certificate is not revoked<td>needs the
- *       caller
- *   <tr><td>{@link AddresseeInterceptor}<td>messages from the caller itself to this member<td>needs the caller;
- *       later checks trust the sender named in a message
- *   <tr><td>{@link LeaderVersionCheck}<td>messages, unless the caller is below the upgrade floor<td>needs the caller
- *   <tr><td>{@link CandidacyInterceptor}<td>a request to stand for election, if this member stands<td>needs no lock
- *   <tr><td>{@link PreVoteInterceptor}<td>pre-votes, unless another candidate is in its grace period<td>needs no
- *       lock
- *   <tr><td>{@link OneAtATimeInterceptor}<td>everything, one change of log or vote at a time<td>holds the lock for
- *       the remaining checks
- *   <tr><td>{@link ListenerTimer}<td>entries, once a listener's timer has ended<td>the role must not change
- *       afterward
- *   <tr><td>{@link JoiningVoter}<td>everything, once a joining member can vote<td>no entry may change the membership
- *       meanwhile
- *   <tr><td>{@link GroupInterceptor}<td>snapshots, unless their membership is outdated<td>nothing may change
- *       between its check and the delivery
- *   <tr><td>{@link CommitBoundInterceptor}<td>everything, with a commit index that the message covers<td>innermost:
- *       Ratis receives its output
- * </table>
- */
+/// The Raft port and the checks that every message passes before it reaches Ratis. The port accepts only Raft's own
+/// messages, and only from members. With Ratis's client and admin services, any holder of a certificate could write to
+/// the log or change the membership. Those services are never exposed; their functions are used only inside this
+/// process. Ratis requires a server for each of them, so it gets servers without services, on addresses that exist only
+/// inside this JVM.
+///
+/// The checks run in this order, which safety depends on:
+///
+/// | Check                    | Allows                                                      |
+/// |--------------------------|-------------------------------------------------------------|
+/// | [DurableVoteRpc]         | a Raft vote in a reply, once it is durable                  |
+/// | [FsyncedReplies]         | an acknowledgement in a reply, once its entries are fsynced |
+/// | [ReplyingStart]          | every reply, with the id of this start                      |
+/// | [CallerInterceptor]      | calls from members                                          |
+/// | [RevokedInterceptor]     | messages while the caller's certificate is not revoked      |
+/// | [AddresseeInterceptor]   | messages from the caller itself to this member              |
+/// | [LeaderVersionCheck]     | messages, unless the caller is below the upgrade floor      |
+/// | [CandidacyInterceptor]   | a request to stand for election, if this member stands      |
+/// | [PreVoteInterceptor]     | pre-votes, unless another candidate is in its grace period  |
+/// | [OneAtATimeInterceptor]  | everything, one change of log or vote at a time             |
+/// | [ListenerTimer]          | entries, once a listener's timer has ended                  |
+/// | [JoiningVoter]           | everything, once a joining member can vote                  |
+/// | [GroupInterceptor]       | snapshots, unless their membership is outdated              |
+/// | [CommitBoundInterceptor] | everything, with a commit index that the message covers     |
+///
+/// | Check                    | Reason for its place in the order                                  |
+/// |--------------------------|--------------------------------------------------------------------|
+/// | [DurableVoteRpc]         | outermost: no reply can bypass it                                  |
+/// | [FsyncedReplies]         | must see every later check that ends the call                      |
+/// | [ReplyingStart]          | needs nothing                                                      |
+/// | [CallerInterceptor]      | identifies the caller for all later checks                         |
+/// | [RevokedInterceptor]     | needs the caller                                                   |
+/// | [AddresseeInterceptor]   | needs the caller; later checks trust the sender named in a message |
+/// | [LeaderVersionCheck]     | needs the caller                                                   |
+/// | [CandidacyInterceptor]   | needs no lock                                                      |
+/// | [PreVoteInterceptor]     | needs no lock                                                      |
+/// | [OneAtATimeInterceptor]  | holds the lock for the remaining checks                            |
+/// | [ListenerTimer]          | the role must not change afterward                                 |
+/// | [JoiningVoter]           | no entry may change the membership meanwhile                       |
+/// | [GroupInterceptor]       | nothing may change between its check and the delivery              |
+/// | [CommitBoundInterceptor] | innermost: Ratis receives its output                               |
 public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGate.class);
     /** Two threads, so that a heartbeat rarely has to wait behind entries. */

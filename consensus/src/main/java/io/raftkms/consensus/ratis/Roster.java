@@ -8,27 +8,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Decides who may call this member.
- *
- * <table>
- *   <caption>Permissions, based on the newest membership in this member's log</caption>
- *   <tr><th>caller<th>Raft's messages, status<th>Sign
- *   <tr><td>removed<td>no<td>no
- *   <tr><td>voter<td>yes<td>yes
- *   <tr><td>witness, or listener<td>yes<td>no
- *   <tr><td>not a member, but configured in raftkms.toml, or admitted<td>yes<td>no
- *   <tr><td>anybody else<td>no<td>no
- * </table>
- *
- * <p>Relays have methods of their own. Only relays may call those methods, and relays may call no others.
- *
- * <p>A configured member may call even if it is not in the log yet, because this member's log may be outdated. The
- * others may have added the caller while this member was unreachable, and elected it leader. The same applies to a
- * member that was admitted because other members reported it ({@code ClusterMember.acceptMessagesFrom}). Raft itself
- * accepts messages from any sender. It stays safe because majorities are counted using the membership in the log
- * (decision 0004).
- */
+/// Decides who may call this member.
+///
+/// The permissions are based on the newest membership in this member's log:
+///
+/// | Caller                                                    | Raft's messages, status | Sign |
+/// |-----------------------------------------------------------|-------------------------|------|
+/// | removed                                                   | no                      | no   |
+/// | voter                                                     | yes                     | yes  |
+/// | witness, or listener                                      | yes                     | no   |
+/// | not a member, but configured in raftkms.toml, or admitted | yes                     | no   |
+/// | anybody else                                              | no                      | no   |
+///
+/// Relays have methods of their own. Only relays may call those methods, and relays may call no others.
+///
+/// A configured member may call even if it is not in the log yet, because this member's log may be outdated. The others
+/// may have added the caller while this member was unreachable, and elected it leader. The same applies to a member
+/// that was admitted because other members reported it (`ClusterMember.acceptMessagesFrom`). Raft itself accepts
+/// messages from any sender. It stays safe because majorities are counted using the membership in the log (decision
+/// 0004).
 public final class Roster {
     private final GroupConfiguration configured;
     private final Supplier<GroupConfiguration> group;

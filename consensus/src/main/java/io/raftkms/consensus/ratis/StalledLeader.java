@@ -7,27 +7,24 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Detects that the leader's own disk is the only thing blocking the cluster. Ratis commits an entry only when the
- * leader has it on disk, and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
- *
- * <p>A stalled leader gives up leadership passively: it sends no heartbeats, does not stand for election, and reports
- * that there is no leader. That report makes its links release the validator nodes to other members. The others then
- * elect a leader as if this member had died. That needs no disk, no lock and no answer from another member. It is safe
- * because it only drops messages.
- *
- * <table>
- *   <caption>When a stall begins and ends</caption>
- *   <tr><td>for {@link #LIMIT}, this member has applied nothing because of its disk, although followers that form a
- *       majority of the voters wrote the next entry quickly<td>the stall begins
- *   <tr><td>the other disks are slow too, or the other members do not form a majority<td>nothing: an election would
- *       not help
- *   <tr><td>this member applies an entry, or its disk has completed all pending writes<td>the stall ends. The member
- *       remains the leader if no other member was elected in the meantime
- * </table>
- *
- * <p>{@link #run} needs a thread on which nothing waits for the disk.
- */
+/// Detects that the leader's own disk is the only thing blocking the cluster. Ratis commits an entry only when the
+/// leader has it on disk, and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
+///
+/// A stalled leader gives up leadership passively: it sends no heartbeats, does not stand for election, and reports
+/// that there is no leader. That report makes its links release the validator nodes to other members. The others then
+/// elect a leader as if this member had died. That needs no disk, no lock and no answer from another member. It is safe
+/// because it only drops messages.
+///
+/// | Situation                                                                  | Effect                           |
+/// |----------------------------------------------------------------------------|----------------------------------|
+/// | for [#LIMIT], this member has applied nothing because of its disk          | the stall begins                 |
+/// | the same, but the other disks are slow too, or the others are no majority  | none: an election would not help |
+/// | this member applies an entry, or its disk has completed all pending writes | the stall ends                   |
+///
+/// A stall thus needs followers that form a majority of the voters and wrote the next entry quickly. After a stall, the
+/// member remains the leader if no other member was elected in the meantime.
+///
+/// [#run] needs a thread on which nothing waits for the disk.
 public final class StalledLeader implements Runnable {
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 

@@ -15,26 +15,25 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Says who is a member until Raft runs. The answer comes from the files from which Ratis will load its membership, so
- * that the hello never waits for a majority other than Raft's (decision 0130).
- *
- * <table>
- *   <caption>The newest configuration entry in Raft's files</caption>
- *   <tr><th>entry<th>members<th>the hello needs a majority of
- *   <tr><td>any entry, if only one member is configured<td>that member<td>nobody else
- *   <tr><td>there is none, or it does not name this member, which is joining or being removed<td>the configured
- *       members<td>the configured voters
- *   <tr><td>the configuration is newer, as beside a restored log: it has a voter that this member has never known, or
- *       lacks a founding member of the entry<td>the configured members<td>the configured voters
- *   <tr><td>it begins a change<td>its new members<td>the new or the old voters, because a leader may discard the entry
- *   <tr><td>any other entry<td>its members<td>its voters
- * </table>
- *
- * @param group the membership, which is not known to be committed
- * @param oldVoters the voters before a change that is in progress; otherwise empty
- * @param dropped the voters of the log that a newer configuration no longer lists
- */
+/// Says who is a member until Raft runs. The answer comes from the files from which Ratis will load its membership, so
+/// that the hello never waits for a majority other than Raft's (decision 0130).
+///
+/// | Newest configuration entry in Raft's files     | Members                | The hello needs a majority of |
+/// |------------------------------------------------|------------------------|-------------------------------|
+/// | any entry, if only one member is configured    | that member            | nobody else                   |
+/// | there is none, or it does not name this member | the configured members | the configured voters         |
+/// | the configuration is newer                     | the configured members | the configured voters         |
+/// | it begins a change                             | its new members        | the new or the old voters     |
+/// | any other entry                                | its members            | its voters                    |
+///
+/// - An entry does not name a member that is joining or being removed.
+/// - The configuration is newer, as beside a restored log, if it has a voter that this member has never known, or lacks
+///   a founding member of the entry.
+/// - The old voters count because a leader may discard the entry that begins a change.
+///
+/// @param group the membership, which is not known to be committed
+/// @param oldVoters the voters before a change that is in progress; otherwise empty
+/// @param dropped the voters of the log that a newer configuration no longer lists
 @NullMarked
 public record StoredGroup(GroupConfiguration group, List<MemberSettings.Member> oldVoters, Set<MemberId> dropped) {
     /**
