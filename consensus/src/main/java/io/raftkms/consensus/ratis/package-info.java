@@ -6,7 +6,7 @@
  * <p>Some classes guard against the behavior of Ratis 3.3 itself. The tables below list every guard, the problem that
  * it prevents, and the change in Ratis that would make it unnecessary. Class names without a package belong to
  * {@code ratis-server}. Guards that use private members, thread names or stack frames of Ratis are marked with *; they
- * have to be checked with every new version of Ratis.
+ * have to be checked with every new version of Ratis. Two of them write a final field, through {@code FinalField}.
  *
  * <table>
  *   <caption>Raft votes</caption>
@@ -41,15 +41,17 @@
  *       pending request
  *   <tr><td>{@code RaftConnections.whyNoCandidate}<td>if the successor refuses later than that,
  *       {@code TransferLeadership} refuses writes until its timeout<td>a refusal ends the transfer
- *   <tr><td>{@code ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the timeout does not
- *       grow when elections fail, and the longer first timeout ends before members that have just started can commit an
- *       entry ({@code RaftServerImpl.setFirstElection})<td>Ratis backs off by itself, or
+ *   <tr><td>{@code ElectionTimeoutMax} *: final field {@code DivisionPropertiesImpl.rpcTimeoutMax}
+ *       <td>the timeout does not grow when elections fail, and the longer first timeout ends before members that have
+ *       just started can commit an entry
+ *       ({@code RaftServerImpl.setFirstElection})<td>Ratis backs off by itself, or
  *       {@code raft.server.rpc.timeout.max} can be changed while the server runs
  *   <tr><td>{@code LeaderDisconnect} *: {@code RaftServerImpl.changeToCandidate}<td>{@code FollowerState} ignores a
  *       closed connection, and sleeps for a whole new timeout if a message arrived during its last sleep<td>it sleeps
  *       only until one timeout after the last message
- *   <tr><td>{@code StepDownWait} *: field {@code RaftServerImpl.leaderStepDownWaitTime}<td>one setting is both the
- *       longest pause of a leader, and its wait after it has lost its majority<td>two settings
+ *   <tr><td>{@code StepDownWait} *: the order in which {@code RaftServerProxy} and {@code RaftServerImpl} read a
+ *       setting<td>one setting is both the longest pause of a leader, and its wait after it has lost its majority
+ *       <td>two settings
  * </table>
  *
  * <table>
@@ -61,7 +63,7 @@
  *   <tr><td>{@code RaftGate.OneAtATimeInterceptor}<td>{@code RaftServerImpl.appendEntriesAsync} checks the term under
  *       its monitor and appends the entries after leaving it. A vote in between promises a log without them<td>the
  *       entries are handed to the log under the monitor
- *   <tr><td>{@code DurableLog} *: fields {@code SegmentedRaftLog.fileLogWorker} and
+ *   <tr><td>{@code DurableLog} *: field {@code SegmentedRaftLog.fileLogWorker} and final field
  *       {@code SegmentedRaftLogWorker.flushIndex}<td>a truncation lowers the flush index only when its task has run.
  *       Until then the new entries count as fsynced, for the leader's majority and for every member's commit index
  *       <td>{@code SegmentedRaftLog.getFlushIndex} excludes the entries that a queued truncation removes
@@ -72,6 +74,9 @@
  *       raises the match index, and {@code RaftServerImpl.checkInconsistentAppendEntries} refuses entries that the
  *       follower has committed. After a lost reply, the match index stays behind until the next entry<td>the reply to a
  *       heartbeat acknowledges the previous entry once it is fsynced
+ *   <tr><td>{@code FollowerAppender.wouldSendWithoutPrevious}<td>{@code LogAppender.shouldInstallSnapshot} lets entries
+ *       go without a previous entry if the follower's snapshot ends there, and {@code FollowerInfoImpl} begins with a
+ *       snapshot index of 0. A follower's entry 0 then stays unchecked<td>that index begins at -1
  *   <tr><td>{@code JoiningVoter} *: {@code RaftServerImpl.lifeCycle}, {@code setRole}, {@code changeToFollower}
  *       <td>a member that is being added casts no Raft vote, although the joint membership needs it<td>a listener or a
  *       starting server answers a candidate whose membership lists it as a voter
@@ -108,6 +113,16 @@
  *       tasks, drops a log that contradicts the snapshot, and only commits a log that contains it
  *   <tr><td>{@code LedgerStateMachine.getLatestSnapshot}<td>{@code SegmentedRaftLog.purgeImpl} raises the commit index
  *       to the newest snapshot, also to one that is still being installed<td>a purge leaves the commit index alone
+ *   <tr><td>{@code StorageStart} *: the file name {@code raft-meta.bootstrap}<td>until a membership is saved,
+ *       {@code ServerState.initialize} fails if a failed write has left that file incomplete, or if the configured members
+ *       have changed<td>the members that the caller passes replace the file
+ *   <tr><td>{@code GroupRecord.closing}, {@code DivisionWatch.mayStillReport}<td>if {@code raft-meta.conf} cannot be
+ *       written while an entry is applied, {@code StateMachineUpdater} closes the group and only logs the cause<td>it
+ *       reports the failure to the state machine
+ *   <tr><td>{@code GroupRecord.deliver}, {@code MembershipWrites}<td>if that write fails for a snapshot message,
+ *       {@code SnapshotInstallationHandler} keeps using the membership, and leaves an incomplete file. It shares its
+ *       temporary file with the applying thread<td>it reports the failure to the state machine, and
+ *       {@code RaftStorageImpl.writeRaftConfiguration} is synchronized
  *   <tr><td>{@code GroupFile.followLog} (consensus.storage)<td>a snapshot carries the leader's newest membership,
  *       committed or not, and the follower saves it. {@code ConfigurationManager.addConfiguration} fails the start if
  *       the log has a different membership at that index<td>a snapshot carries the membership of its last entry
