@@ -439,13 +439,31 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         return shouldInstallSnapshot(true) ? super.shouldInstallSnapshot() : null;
     }
 
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return super.shouldInstallSnapshot(hasSnapshot) || wouldSendWithoutPrevious();
+    }
+
+    /**
+     * Whether Ratis would send the first entry of the log without naming the purged entry before it. Ratis does that if
+     * the follower's snapshot ends there, but it assumes a snapshot up to entry 0 for every follower that has received
+     * none. Such a follower would keep its own entry 0 unchecked, even if it came from a deposed leader.
+     */
+    private boolean wouldSendWithoutPrevious() {
+        long next = getFollower().getNextIndex();
+        return next == getFollower().getSnapshotIndex() + 1
+                && next < getRaftLog().getNextIndex()
+                && next == getRaftLog().getStartIndex()
+                && getPrevious(next) == null;
+    }
+
     private void install(SnapshotInfo snapshot) throws InterruptedException {
         long last = snapshot.getTermIndex().getIndex();
         if (!failures.isFailing(Step.SNAPSHOT)) {
             LOG.info("sending the snapshot up to log entry {} to {}", last, getFollowerId());
         }
         try (SnapshotCall call =
-                new SnapshotCall(channels.to(getFollower().getPeer()).get(0))) {
+                new SnapshotCall(channels.to(getFollower().getPeer()).getFirst())) {
             if (!sendAll(call, snapshot)) {
                 return;
             }
@@ -494,7 +512,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                     onFollowerTerm(reply.getTerm());
                     return false;
                 }
-                default -> throw new IOException("it replied " + reply.getResult());
+                case IN_PROGRESS, CONF_MISMATCH, SNAPSHOT_INSTALLED, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED, UNRECOGNIZED ->
+                    throw new IOException("it replied " + reply.getResult());
             }
         }
         return true;
@@ -541,7 +560,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 long asked = sent.map(Unanswered.Sent::firstEntry).orElse(RaftLog.INVALID_LOG_INDEX);
                 refused(reply, asked);
             }
-            default -> throw new IllegalStateException("unexpected result " + reply.getResult());
+            case UNRECOGNIZED -> throw new IllegalStateException("unexpected result " + reply.getResult());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         notifyLogAppender();
@@ -706,7 +725,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         synchronized Optional<Sent> answered(long callId) {
             answers = true;
             Optional<Sent> sent = Optional.ofNullable(requests.remove(callId));
-            sent.filter(Sent::hasEntries).ifPresent(one -> withEntries--);
+            sent.filter(Sent::hasEntries).ifPresent(_ -> withEntries--);
             sent.ifPresent(one ->
                     window.measured(Duration.ofNanos(one.at().elapsedTime().toLong(TimeUnit.NANOSECONDS))));
             return sent;

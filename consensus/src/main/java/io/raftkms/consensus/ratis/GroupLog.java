@@ -106,7 +106,7 @@ public interface GroupLog {
                     return entry != null && entry.hasConfigurationEntry()
                             ? OptionalLong.of(entry.getTerm())
                             : OptionalLong.empty();
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     return OptionalLong.empty();
                 }
             }
@@ -126,24 +126,21 @@ public interface GroupLog {
                 try {
                     LogEntryProto entry = division.getRaftLog().get(index);
                     return entry != null && !entry.hasConfigurationEntry();
-                } catch (IOException unreadable) {
+                } catch (IOException _) {
                     return false;
                 }
             }
         };
     }
 
-    /**
-     * Restores a membership that is in the log but that Ratis no longer uses.
-     *
-     * <table>
-     *   <caption>How it is delivered</caption>
-     *   <tr><td>not known to be committed<td>as an entry that the leader sends again: Ratis finds it in its log and
-     *       uses it
-     *   <tr><td>committed<td>Ratis ignores such an entry, so the membership is sent with a snapshot of an earlier
-     *       term. Ratis refuses the snapshot but uses the membership (decision 0056)
-     * </table>
-     */
+    /// Restores a membership that is in the log but that Ratis no longer uses.
+    ///
+    /// | The membership is         | It is delivered                         | Ratis then                       |
+    /// |---------------------------|-----------------------------------------|----------------------------------|
+    /// | not known to be committed | as an entry that the leader sends again | finds it in its log and uses it  |
+    /// | committed                 | with a snapshot of an earlier term      | refuses the snapshot but uses it |
+    ///
+    /// Ratis ignores a committed entry that is sent again (decision 0056).
     static final class GroupRedelivery {
         private final RaftServer.Division division;
 
@@ -202,13 +199,23 @@ public interface GroupLog {
          * it uses the membership anyway.
          */
         private void asGroupOfSnapshot(LogEntryProto group, AppendEntriesRequestProto sent) throws IOException {
-            division.getRaftServer()
-                    .installSnapshot(InstallSnapshotRequestProto.newBuilder()
-                            .setServerRequest(sent.getServerRequest())
-                            .setLeaderTerm(0)
-                            .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
-                            .setLastRaftConfigurationLogEntryProto(group)
-                            .build());
+            InstallSnapshotRequestProto refused = InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(sent.getServerRequest())
+                    .setLeaderTerm(0)
+                    .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+                    .setLastRaftConfigurationLogEntryProto(group)
+                    .build();
+            MembershipWrites.awaitApplied(division);
+            RaftConfiguration before = division.getRaftConf();
+            try {
+                division.getRaftServer().installSnapshot(refused);
+            } catch (IOException e) {
+                MembershipWrites.reportIfAdopted(division, before, group);
+                // If only the file has failed, the state machine has repaired it.
+                if (!isInEffect(group.getIndex())) {
+                    throw e;
+                }
+            }
         }
     }
 
