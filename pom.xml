@@ -38,14 +38,13 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- Decision 0126 lists the guards that 3.3.1 would need. -->
-    <ratis.version>3.3.0</ratis.version>
-    <!-- The newest 4.2 whose native epoll jars are on Maven Central. -->
+    <!-- Decision 0126 lists the steps of an update. -->
+    <ratis.version>3.3.1</ratis.version>
     <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jblst.version>0.3.18</jblst.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <tomlj.version>2.2.0</tomlj.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <metrics.version>4.2.40</metrics.version>
@@ -53,15 +52,15 @@
     <picocli.version>4.7.7</picocli.version>
     <!-- PageRoutes has the version in a path. -->
     <uplot.version>1.6.30</uplot.version>
-    <jna.version>5.19.1</jna.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <google-auth.version>1.61.0</google-auth.version>
-    <vertx.version>5.2.4</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
+    <!-- The project stays on JUnit 5. -->
+    <junit.version>5.14.5</junit.version>
     <!-- Newer versions print a text of their own into every build log. -->
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
@@ -70,7 +69,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jacoco.version>0.8.16</jacoco.version>
 
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
@@ -98,7 +97,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -332,10 +331,17 @@
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
       </dependency>
+      <!-- raftkms uses none of its JSON classes, and they also work with Jackson 3. -->
       <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -431,16 +437,21 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Its libraries want several versions of Gson. -->
+      <!-- Google's login would bring old versions of the next three libraries. -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.8.0-jre</version>
+      </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-api</artifactId>
-        <version>1.70.0</version>
+        <version>1.86.0</version>
         <!-- Annotations, and Guava, which Google's library brings itself. -->
         <exclusions>
           <exclusion>

@@ -23,7 +23,7 @@
   <dependencies>
     <!-- Reads the JSON output of commands, nodes and observers. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>

@@ -36,7 +36,7 @@
     </dependency>
     <!-- identity.json, run.json. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Property tests of the rule against a second model. -->

@@ -41,7 +41,7 @@
     </dependency>
     <!-- CometBFT and tmkms key and state files are JSON. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- For QuietRun, which shortens the output of all modules' tests. -->

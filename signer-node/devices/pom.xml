@@ -19,11 +19,6 @@
       <groupId>io.raftkms</groupId>
       <artifactId>raftkms-config</artifactId>
     </dependency>
-    <!-- PKCS#11 modules of devices. -->
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
     <!-- Fixtures of the tests of signing. -->
     <dependency>
       <groupId>io.raftkms</groupId>

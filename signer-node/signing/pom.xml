@@ -53,7 +53,7 @@
     </dependency>
     <!-- Annotations of the records in reports. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- The validator node in tests of links. -->

@@ -1,8 +1,8 @@
 package io.raftkms.chaos.chain;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
@@ -45,7 +45,7 @@ public final class FileSigner {
         this.name = name;
         this.stateFile = stateFile;
         String pair =
-                JSON.readTree(keyFile.toFile()).requiredAt("/priv_key/value").asText();
+                JSON.readTree(keyFile.toFile()).requiredAt("/priv_key/value").asString();
         seed = Arrays.copyOf(Base64.getDecoder().decode(pair), Ed25519.SECRET_KEY_SIZE);
         Ed25519.generatePublicKey(seed, 0, publicKey, 0);
         if (Files.exists(stateFile)) {
@@ -71,18 +71,18 @@ public final class FileSigner {
      */
     public synchronized void load() throws IOException {
         JsonNode file = JSON.readTree(stateFile.toFile());
-        if (!file.path("height").isTextual()
+        if (!file.path("height").isString()
                 || !file.path("round").isInt()
                 || !file.path("step").isInt()) {
             throw new IOException(stateFile + " is not a state file of CometBFT");
         }
         state = new State(
                 new Position(
-                        Long.parseLong(file.path("height").asText()),
+                        Long.parseLong(file.path("height").asString()),
                         file.path("round").asInt(),
                         file.path("step").asInt()),
-                file.path("signbytes").asText(""),
-                HEX.formatHex(Base64.getDecoder().decode(file.path("signature").asText(""))));
+                file.path("signbytes").asString(""),
+                HEX.formatHex(Base64.getDecoder().decode(file.path("signature").asString(""))));
     }
 
     /** Answers a node. A new signature is in the state file before it is returned. */

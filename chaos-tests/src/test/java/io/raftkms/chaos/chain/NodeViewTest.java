@@ -2,7 +2,7 @@ package io.raftkms.chaos.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +42,7 @@ class NodeViewTest {
     }
 
     private String address() throws IOException {
-        return chain.rpc(0, "/status").at("/validator_info/address").asText();
+        return chain.rpc(0, "/status").at("/validator_info/address").asString();
     }
 
     @Test
@@ -139,7 +139,7 @@ class NodeViewTest {
     }
 
     private String prevotes() throws IOException {
-        return chain.rpc(0, "/consensus_state").findValue("prevotes_bit_array").asText();
+        return chain.rpc(0, "/consensus_state").findValue("prevotes_bit_array").asString();
     }
 
     @Test

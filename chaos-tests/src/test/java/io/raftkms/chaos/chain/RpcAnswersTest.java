@@ -2,8 +2,8 @@ package io.raftkms.chaos.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Ed25519Key;
@@ -32,26 +32,26 @@ class RpcAnswersTest {
                 "test-1",
                 new Position(9, commit.path("round").asInt(), Position.PRECOMMIT),
                 new Block(
-                        commit.at("/block_id/hash").asText(),
+                        commit.at("/block_id/hash").asString(),
                         1,
-                        commit.at("/block_id/parts/hash").asText()),
-                Instant.parse(ours.path("timestamp").asText()));
+                        commit.at("/block_id/parts/hash").asString()),
+                Instant.parse(ours.path("timestamp").asString()));
 
         assertThat(Ed25519Key.of(chain.key.publicKey())
                         .verifies(vote.signBytes(), ours.path("signature").binaryValue()))
                 .isTrue();
-        assertThat(ours.path("validator_address").asText())
+        assertThat(ours.path("validator_address").asString())
                 .isEqualTo(new ObjectMapper()
                         .readTree(chain.key.file().toFile())
                         .path("address")
-                        .asText());
+                        .asString());
     }
 
     @Test
     void newestCommitIsIncomplete() throws IOException {
-        assertThat(chain.rpc("/commit").path("canonical").asText()).isEqualTo("false");
-        assertThat(chain.rpc("/commit").findValuesAsText("block_id_flag")).containsExactly("2", "2", "2", "1");
-        assertThat(chain.rpc("/commit?height=9").findValuesAsText("block_id_flag"))
+        assertThat(chain.rpc("/commit").path("canonical").asString()).isEqualTo("false");
+        assertThat(chain.rpc("/commit").findValuesAsString("block_id_flag")).containsExactly("2", "2", "2", "1");
+        assertThat(chain.rpc("/commit?height=9").findValuesAsString("block_id_flag"))
                 .containsOnly("2");
         assertThat(chain.rpc("/commit?height=11").isMissingNode()).isTrue();
     }
@@ -61,13 +61,13 @@ class RpcAnswersTest {
         chain.model.halt();
         chain.runSeconds(5);
         JsonNode state = chain.rpc("/consensus_state").path("round_state");
-        String address = chain.rpc(0, "/status").at("/validator_info/address").asText();
+        String address = chain.rpc(0, "/status").at("/validator_info/address").asString();
 
-        assertThat(state.path("height/round/step").asText()).isEqualTo("11/0/4");
-        assertThat(state.at("/height_vote_set/0/prevotes/0").asText())
+        assertThat(state.path("height/round/step").asString()).isEqualTo("11/0/4");
+        assertThat(state.at("/height_vote_set/0/prevotes/0").asString())
                 .startsWith("Vote{0:" + address.substring(0, 12) + " 11/00/");
-        assertThat(state.at("/height_vote_set/0/prevotes/2").asText()).isEqualTo("nil-Vote");
-        assertThat(state.findValuesAsText("prevotes_bit_array"))
+        assertThat(state.at("/height_vote_set/0/prevotes/2").asString()).isEqualTo("nil-Vote");
+        assertThat(state.findValuesAsString("prevotes_bit_array"))
                 .containsExactly("BA{4:xx__} 180/300 = 0.60", "BA{4:____} 0/300 = 0.00");
     }
 
@@ -78,7 +78,7 @@ class RpcAnswersTest {
         long newest = 10 + SteppedChain.AGE.toSeconds();
         assertThat(chain.model.height()).isEqualTo(newest);
         assertThat(Instant.parse(
-                        chain.rpc("/status").at("/sync_info/latest_block_time").asText()))
+                        chain.rpc("/status").at("/sync_info/latest_block_time").asString()))
                 .isEqualTo(chain.now.minusSeconds(1));
         assertThat(chain.rpc("/validators?height=10&per_page=100&page=1").path("validators"))
                 .hasSize(4);
@@ -86,7 +86,7 @@ class RpcAnswersTest {
 
         chain.model.prune();
         chain.runTo(newest + 1);
-        assertThat(chain.rpc("/commit?height=" + (newest - 4)).findValuesAsText("block_id_flag"))
+        assertThat(chain.rpc("/commit?height=" + (newest - 4)).findValuesAsString("block_id_flag"))
                 .hasSize(3);
         assertThat(chain.rpc("/commit?height=" + (newest - 5)).isMissingNode()).isTrue();
     }

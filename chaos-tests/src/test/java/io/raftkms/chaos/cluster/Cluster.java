@@ -1,8 +1,8 @@
 package io.raftkms.chaos.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public interface Cluster extends AutoCloseable {
             Set<String> reachable = new TreeSet<>();
             Set<String> drained = new TreeSet<>();
             for (JsonNode member : status.path("members")) {
-                String name = member.path("name").asText();
+                String name = member.path("name").asString();
                 if (member.path("reachable").asBoolean()) {
                     reachable.add(name);
                 }
@@ -108,21 +108,21 @@ public interface Cluster extends AutoCloseable {
                     drained.add(name);
                 }
                 for (JsonNode link : member.path("facts").path("links")) {
-                    if (link.path("state").asText().equals("admitted")) {
+                    if (link.path("state").asString().equals("admitted")) {
                         admitted.add(name);
                     }
                 }
             }
-            if (status.path("leader").isTextual()
-                    && status.path("relays").findValuesAsText("state").contains("admitted")) {
-                admitted.add(status.path("leader").textValue());
+            if (status.path("leader").isString()
+                    && status.path("relays").findValuesAsString("state").contains("admitted")) {
+                admitted.add(status.path("leader").stringValue(null));
             }
             return new ClusterStatus(
                     status.path("ready").asBoolean(),
-                    status.path("cause").asText(""),
+                    status.path("cause").asString(""),
                     Optional.of(status.path("leader"))
-                            .filter(JsonNode::isTextual)
-                            .map(JsonNode::textValue),
+                            .filter(JsonNode::isString)
+                            .map(JsonNode::stringValue),
                     admitted,
                     reachable,
                     drained);
@@ -146,7 +146,7 @@ public interface Cluster extends AutoCloseable {
         public static LedgerView parse(String output) {
             try {
                 JsonNode state = new ObjectMapper().readTree(output);
-                String hash = state.path("hash").asText();
+                String hash = state.path("hash").asString();
                 if (hash.isEmpty()) {
                     throw new IllegalStateException("state show without a hash: " + output);
                 }
@@ -155,13 +155,13 @@ public interface Cluster extends AutoCloseable {
                         StreamSupport.stream(state.path("keys").spliterator(), false)
                                 .map(key -> position(key.path("mark")))
                                 .max(Comparator.naturalOrder()));
-            } catch (JsonProcessingException unreadable) {
+            } catch (JacksonException unreadable) {
                 throw new IllegalStateException("state show printed no JSON: " + output, unreadable);
             }
         }
 
         public static Position position(JsonNode mark) {
-            int step = STEPS.indexOf(mark.path("step").asText());
+            int step = STEPS.indexOf(mark.path("step").asString());
             if (step < 0) {
                 throw new IllegalStateException("a mark without a step: " + mark);
             }

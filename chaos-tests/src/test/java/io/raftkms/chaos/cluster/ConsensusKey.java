@@ -1,8 +1,8 @@
 package io.raftkms.chaos.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public record ConsensusKey(Path file, String publicKey) {
         JsonNode value =
                 new ObjectMapper().readTree(file.toFile()).path("pub_key").path("value");
         return new ConsensusKey(
-                file, HexFormat.of().formatHex(Base64.getDecoder().decode(value.asText())));
+                file, HexFormat.of().formatHex(Base64.getDecoder().decode(value.asString())));
     }
 
     /** Writes a newly generated key in the format of CometBFT. */

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Cluster.ClusterStatus;
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package io.raftkms.chaos.containers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Network;

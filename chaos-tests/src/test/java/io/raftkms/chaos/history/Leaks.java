@@ -1,7 +1,7 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.lifecycle.SecretSearch;
@@ -109,7 +109,7 @@ final class Leaks implements Shell.Observer {
     }
 
     private static String shareName(JsonNode file) {
-        return "share " + file.path("index") + " of " + file.path("public_key").asText();
+        return "share " + file.path("index") + " of " + file.path("public_key").asString();
     }
 
     /** Keeps a member's answers to every GET. */

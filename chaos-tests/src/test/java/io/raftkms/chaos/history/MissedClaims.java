@@ -1,7 +1,7 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@link Check#TRUTH}: after all that a history has done, {@code chain missed} accounts for each height of its record once. */
 final class MissedClaims {
@@ -31,7 +31,7 @@ final class MissedClaims {
 
     private static long blocksIn(JsonNode report, String kind) {
         return Site.each(report.path("rows"))
-                .filter(row -> row.path("kind").asText().equals(kind))
+                .filter(row -> row.path("kind").asString().equals(kind))
                 .mapToLong(MissedClaims::length)
                 .sum();
     }

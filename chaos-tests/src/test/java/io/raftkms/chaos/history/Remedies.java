@@ -1,6 +1,6 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.cluster.Cluster;
 import io.raftkms.chaos.cluster.Member;
@@ -22,7 +22,7 @@ final class Remedies {
                             .isEmpty()) {
                 continue;
             }
-            String action = remedy.path("action").asText();
+            String action = remedy.path("action").asString();
             operator.journal().count("advice: " + (action.equals("run") ? words(remedy.path("command")) : action));
             switch (action) {
                 case "start_node", "restart_node" -> validator.ifPresent(one -> one.chain.restartNodes(false));
@@ -41,7 +41,7 @@ final class Remedies {
 
     /** The program cannot know that a chain was reset, or that a key which has never signed there is the right one. */
     private static boolean conditionHolds(Validator validator, JsonNode remedy, JsonNode all) {
-        if (remedy.path("action").asText().equals("unjail")) {
+        if (remedy.path("action").asString().equals("unjail")) {
             return validator.chain.jailed() && validator.given.equals(validator.key);
         }
         return validator.wasReset
@@ -99,12 +99,12 @@ final class Remedies {
     }
 
     private static List<Member> hosts(Site site, JsonNode remedy) {
-        if (remedy.path("host").asText().equals("every_member")) {
+        if (remedy.path("host").asString().equals("every_member")) {
             return site.members();
         }
         return List.of(
                 remedy.hasNonNull("name")
-                        ? site.cluster().member(remedy.path("name").asText())
+                        ? site.cluster().member(remedy.path("name").asString())
                         : site.leader());
     }
 
@@ -154,6 +154,6 @@ final class Remedies {
     }
 
     private static String words(JsonNode list) {
-        return Site.each(list).map(JsonNode::asText).collect(Collectors.joining(" "));
+        return Site.each(list).map(JsonNode::asString).collect(Collectors.joining(" "));
     }
 }

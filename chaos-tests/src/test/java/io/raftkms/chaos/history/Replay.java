@@ -1,6 +1,6 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.chain.Sickness;
 import io.raftkms.chaos.chain.SignatureBook;
@@ -218,7 +218,7 @@ final class Replay {
                     () -> site.running().stream()
                             .allMatch(member -> Site.read(member, "/v1/definitions")
                                     .path("chains")
-                                    .findValuesAsText("id")
+                                    .findValuesAsString("id")
                                     .contains(validator.id())));
         }
         // A takeover waits some seconds for a block of a chain that has not begun, so only one chain gets one.
@@ -304,7 +304,7 @@ final class Replay {
 
     /** Whatever fault a command met, its success must mean what it means without the fault. */
     private static void requireCustody(Step step, Validator validator, JsonNode status) {
-        String state = Site.enrolment(status, validator).path("state").asText("sealed");
+        String state = Site.enrolment(status, validator).path("state").asString("sealed");
         boolean agrees = switch (validator.custody) {
             case OUTSIDE, PREPARED -> state.equals("sealed");
             case PAUSED -> state.equals("paused");

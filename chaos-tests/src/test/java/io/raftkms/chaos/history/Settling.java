@@ -1,6 +1,6 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.history.Operation.Result;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -47,14 +47,14 @@ final class Settling {
             for (Validator validator : down.keySet()) {
                 JsonNode line = Site.line(status, validator);
                 String seen = validator.chain.describe() + "\nstatus: "
-                        + line.path("cause").asText() + "\nadvice: "
-                        + line.path("next").asText();
+                        + line.path("cause").asString() + "\nadvice: "
+                        + line.path("next").asString();
                 if (look == LOOKS) {
                     throw new Finding.Fatal(Check.LIVENESS, "no way back: " + cause(operator, validator, line), seen);
                 }
                 operator.journal().note(seen);
                 if (!validator.given.equals(validator.key)
-                        && line.path("next").asText().contains(validator.given.address())) {
+                        && line.path("next").asString().contains(validator.given.address())) {
                     WaysIn.correctKey(operator, validator);
                 } else {
                     Remedies.follow(operator, Optional.of(validator), line.path("remedies"));
@@ -86,20 +86,20 @@ final class Settling {
         if (operator.site().enrolment(validator).path("mark").path("height").asLong() > validator.chain.height() + 1) {
             return validator.wasReset ? "mark from before a reset" : "mark above the chain";
         }
-        return line.path("state").asText("no status");
+        return line.path("state").asString("no status");
     }
 
     /** Before planned work on members, the operator gives each member the keys that the status says it lacks. */
     static void followWarnings(Operator operator) throws Exception {
         operator.site().startAll();
         for (JsonNode warning : operator.site().status().path("verdict").path("warning_remedies")) {
-            operator.journal().note("warning: " + warning.path("warning").asText());
+            operator.journal().note("warning: " + warning.path("warning").asString());
             Remedies.follow(operator, Optional.empty(), warning.path("remedies"));
         }
         // A member offers a repaired share of an unused key to others only after it has read its key files again.
         Patience.within(
                 Patience.LONG,
                 () -> Site.each(operator.site().status().path("verdict").path("warning_remedies"))
-                        .noneMatch(warning -> warning.path("warning").asText().contains("RK-1230")));
+                        .noneMatch(warning -> warning.path("warning").asString().contains("RK-1230")));
     }
 }

@@ -1,8 +1,8 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
@@ -183,13 +183,13 @@ final class Site implements AutoCloseable {
             return running().stream()
                     .filter(member -> !outsiders.contains(member))
                     .map(member -> read(member, "/api/status"))
-                    .allMatch(seen -> seen.path("leader").asText().equals(leader)
+                    .allMatch(seen -> seen.path("leader").asString().equals(leader)
                             && seen.path("applied_index").asLong() >= committed);
         })) {
             throw new Finding.Fatal(
                     Check.LIVENESS,
                     "members disagree",
-                    status().path("sentence").asText());
+                    status().path("sentence").asString());
         }
     }
 
@@ -203,13 +203,13 @@ final class Site implements AutoCloseable {
     }
 
     String clusterId() {
-        return status().required("cluster_id").asText();
+        return status().required("cluster_id").asString();
     }
 
     /** A chain's line in the status; missing if it has none. */
     static JsonNode line(JsonNode status, Validator validator) {
         return each(status.path("chains"))
-                .filter(chain -> chain.path("chain_id").asText().equals(validator.id()))
+                .filter(chain -> chain.path("chain_id").asString().equals(validator.id()))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }
@@ -221,16 +221,16 @@ final class Site implements AutoCloseable {
 
     static JsonNode enrolment(JsonNode status, Validator validator) {
         return each(status.path("keys"))
-                .filter(key -> key.path("chain_id").asText().equals(validator.id())
-                        && key.path("public_key").asText().equals(validator.given.publicKey()))
+                .filter(key -> key.path("chain_id").asString().equals(validator.id())
+                        && key.path("public_key").asString().equals(validator.given.publicKey()))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }
 
     boolean isRotating(Validator validator) {
         return each(fromLeader("/v1/definitions").path("chains"))
-                .anyMatch(chain -> chain.path("id").asText().equals(validator.id())
-                        && !chain.path("public_key").asText().equals(validator.given.publicKey()));
+                .anyMatch(chain -> chain.path("id").asString().equals(validator.id())
+                        && !chain.path("public_key").asString().equals(validator.given.publicKey()));
     }
 
     /** Everything in the ledger and the group that commands change and votes do not. */
@@ -238,14 +238,14 @@ final class Site implements AutoCloseable {
         Set<String> facts = new TreeSet<>();
         JsonNode status = status();
         for (JsonNode key : status.path("keys")) {
-            boolean stopped = !key.path("state").asText().equals("enrolled") && !key.hasNonNull("paused_from");
+            boolean stopped = !key.path("state").asString().equals("enrolled") && !key.hasNonNull("paused_from");
             // The watch raises the mark of a recovering key to the lost cluster's last signature, whenever RPC returns.
             facts.add(
                     (stopped && !key.hasNonNull("recovering") ? key.path("mark").toString() : "")
                             + ((ObjectNode) key).retain("chain_id", "address", "state", "paused_from", "lowering"));
         }
         status.path("members")
-                .forEach(member -> facts.add("member " + member.path("name").asText()));
+                .forEach(member -> facts.add("member " + member.path("name").asString()));
         fromLeader("/v1/definitions").forEach(list -> list.forEach(defined -> facts.add(defined.toString())));
         return facts;
     }

@@ -1,6 +1,6 @@
 package io.raftkms.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.history.Operation.Result;
 import java.time.Duration;
@@ -86,7 +86,7 @@ final class StatusClaims {
                 () -> validator
                         .holderOfAwaitedVote()
                         .flatMap(node -> operator.links().relayOf(validator, node))
-                        .map(relay -> (line.get().path("cause").asText()
+                        .map(relay -> (line.get().path("cause").asString()
                                         + line.get().path("next"))
                                 .contains("relay " + relay))
                         .orElse(true))) {
@@ -101,7 +101,7 @@ final class StatusClaims {
     /** A key may be paused for a second signer only if one has really signed. */
     static void checkPauses(Operator operator, JsonNode status) {
         for (JsonNode key : status.path("keys")) {
-            String id = key.path("chain_id").asText();
+            String id = key.path("chain_id").asString();
             if (key.path("second_signer").asBoolean()
                     && operator.validators().stream().noneMatch(one -> one.id().equals(id) && one.hasSecondSigner())) {
                 throw new Finding.Fatal(Check.TRUTH, "paused for a second signer that never signed", key.toString());
@@ -110,7 +110,7 @@ final class StatusClaims {
     }
 
     private static String verdict(JsonNode status) {
-        return status.path("overview").path("verdict").asText();
+        return status.path("overview").path("verdict").asString();
     }
 
     /**
@@ -153,7 +153,7 @@ final class StatusClaims {
         member.process().kill9();
         operator.journal()
                 .note("killed " + member.name() + "; the status said: "
-                        + tolerance.path("sentence").asText());
+                        + tolerance.path("sentence").asString());
         if (tolerance.path("may_fail").asInt() > 0) {
             operator.journal().count("claims that a member may fail");
             List<Validator> stopped = new ArrayList<>(voting);
@@ -166,7 +166,7 @@ final class StatusClaims {
             }
         }
         if (Site.each(status.path("members"))
-                .anyMatch(one -> one.path("name").asText().equals(member.name()))) {
+                .anyMatch(one -> one.path("name").asString().equals(member.name()))) {
             checkVerdictWithout(operator, member);
         }
         operator.site().startAll();

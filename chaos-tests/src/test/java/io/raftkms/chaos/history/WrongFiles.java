@@ -2,7 +2,7 @@ package io.raftkms.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
@@ -70,10 +70,10 @@ final class WrongFiles {
         own = operator.site().directory().resolve(Leaks.OWN);
         wrongPassphrase = write(own.resolve("wrong.pass"), WRONG_PASSPHRASE + "\n");
         String json = Files.readString(key.file());
-        String value = new ObjectMapper().readTree(json).at("/priv_key/value").asText();
+        String value = new ObjectMapper().readTree(json).at("/priv_key/value").asString();
         String seed = Files.readString(softsign).strip();
         String shares = Files.readString(share);
-        String secret = new ObjectMapper().readTree(shares).path("secret").asText();
+        String secret = new ObjectMapper().readTree(shares).path("secret").asString();
         files.addAll(List.of(key.file(), softsign, share));
         files.addAll(others);
         add("hex", HexFormat.of().formatHex(Base64.getDecoder().decode(seed)));

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.interop;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
 import io.raftkms.chaos.interop.Interop.TrialResult;
@@ -190,7 +190,7 @@ final class Chain implements AutoCloseable {
             JsonNode signature = commit.path("signatures").path(0);
             boolean forTheBlock = signature.path("block_id_flag").asInt() == FOR_THE_BLOCK;
             Instant signedAt =
-                    forTheBlock ? Instant.parse(signature.path("timestamp").asText()) : Instant.EPOCH;
+                    forTheBlock ? Instant.parse(signature.path("timestamp").asString()) : Instant.EPOCH;
             long round = commit.path("round").asLong();
             Canonical.Vote precommit = new Canonical.Vote(
                     FOR_THE_BLOCK,
@@ -206,16 +206,16 @@ final class Chain implements AutoCloseable {
                     forTheBlock
                             ? HexFormat.of()
                                     .formatHex(Base64.getDecoder()
-                                            .decode(signature.path("signature").asText()))
+                                            .decode(signature.path("signature").asString()))
                             : "",
-                    Instant.parse(header.path("header").path("time").asText()));
+                    Instant.parse(header.path("header").path("time").asString()));
         }
 
         private static Block block(JsonNode id) {
             return new Block(
-                    id.path("hash").asText().toLowerCase(Locale.ROOT),
+                    id.path("hash").asString().toLowerCase(Locale.ROOT),
                     id.path("parts").path("total").asLong(),
-                    id.path("parts").path("hash").asText().toLowerCase(Locale.ROOT));
+                    id.path("parts").path("hash").asString().toLowerCase(Locale.ROOT));
         }
 
         private JsonNode call(String path) throws IOException, InterruptedException {

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.interop;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.interop.Interop.Trial;

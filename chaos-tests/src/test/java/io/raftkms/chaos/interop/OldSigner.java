@@ -1,6 +1,6 @@
 package io.raftkms.chaos.interop;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
@@ -72,7 +72,7 @@ final class OldSigner implements AutoCloseable {
                 .readTree(file.toFile())
                 .path("priv_key")
                 .path("value")
-                .asText();
+                .asString();
         byte[] seed = Arrays.copyOf(Base64.getDecoder().decode(both), SEED_BYTES);
         try {
             byte[] encoded = HexFormat.of().parseHex(PKCS8 + HexFormat.of().formatHex(seed));

@@ -1,8 +1,8 @@
 package io.raftkms.chaos.interop;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.faults.Network;
@@ -185,7 +185,7 @@ final class Validators implements AutoCloseable {
                     new ObjectMapper().readTree(home(number).stateFile().toFile());
             long at = state.path("height").asLong();
             return at > height || at == height && state.path("step").asInt() == 3;
-        } catch (com.fasterxml.jackson.core.JsonProcessingException halfWritten) {
+        } catch (tools.jackson.core.JacksonException halfWritten) {
             return false;
         }
     }

@@ -3,7 +3,7 @@ package io.raftkms.chaos.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -26,8 +26,8 @@ class CanonicalTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("signBytes")
     void readsAndWritesWhatCometBftSigns(String name, JsonNode vector) throws MalformedException {
-        Kind kind = Kind.valueOf(vector.path("kind").asText().toUpperCase(Locale.ROOT));
-        byte[] recorded = HexFormat.of().parseHex(vector.path("sign_bytes").asText());
+        Kind kind = Kind.valueOf(vector.path("kind").asString().toUpperCase(Locale.ROOT));
+        byte[] recorded = HexFormat.of().parseHex(vector.path("sign_bytes").asString());
 
         assertThat(expected(kind, vector).signBytes()).isEqualTo(recorded);
         assertThat(Canonical.decode(kind, recorded)).isEqualTo(expected(kind, vector));
@@ -36,14 +36,14 @@ class CanonicalTest {
     private static Canonical expected(Kind kind, JsonNode vector) {
         long height = vector.path("height").asLong();
         long round = vector.path("round").asLong();
-        String chainId = vector.path("chain_id").asText();
+        String chainId = vector.path("chain_id").asString();
         Block block = Vectors.block(vector.path("block_id"));
         Timestamp timestamp = Vectors.timestamp(vector.path("timestamp"));
         return switch (kind) {
             case VOTE -> new Canonical.Vote(vector.path("type").asInt(), height, round, block, timestamp, chainId);
             case PROPOSAL ->
                 new Canonical.Proposal(height, round, vector.path("pol_round").asLong(), block, timestamp, chainId);
-            case EXTENSION -> new Canonical.Extension(vector.path("extension").asText(), height, round, chainId);
+            case EXTENSION -> new Canonical.Extension(vector.path("extension").asString(), height, round, chainId);
             case RAW, PUBLIC_KEY -> throw new AssertionError(kind);
         };
     }

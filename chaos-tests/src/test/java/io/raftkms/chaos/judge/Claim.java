@@ -1,7 +1,7 @@
 package io.raftkms.chaos.judge;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.LogEntry.Id;
 import java.io.IOException;
@@ -62,13 +62,13 @@ record Claim(Source source, Optional<String> peer, Id entry) {
             entry(peer.getValue(), "forced")
                     .ifPresent(id -> claims.add(new Claim(Source.PEERS, Optional.of(peer.getKey()), id)));
         }
-        return new Written(Optional.of(json.path("member").asText()), claims);
+        return new Written(Optional.of(json.path("member").asString()), claims);
     }
 
     private static JsonNode json(String name, byte[] bytes) throws MalformedException {
         try {
             JsonNode json = JSON.readTree(bytes);
-            if (!json.path("member").isTextual()) {
+            if (!json.path("member").isString()) {
                 throw new MalformedException(name + " names no member");
             }
             return json;

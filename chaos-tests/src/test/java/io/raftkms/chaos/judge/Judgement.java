@@ -1,8 +1,8 @@
 package io.raftkms.chaos.judge;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Checker.Violation;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
 import java.time.Duration;

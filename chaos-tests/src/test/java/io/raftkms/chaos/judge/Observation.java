@@ -1,9 +1,9 @@
 package io.raftkms.chaos.judge;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
@@ -170,17 +170,17 @@ public record Observation(
                         number(node, "begin"),
                         number(node, "end"),
                         source);
-            } catch (JsonProcessingException | IllegalArgumentException bad) {
+            } catch (JacksonException | IllegalArgumentException bad) {
                 throw new MalformedException(source + ": " + bad.getMessage());
             }
         }
 
         private static String text(JsonNode node, String field) {
             JsonNode value = node.path(field);
-            if (!value.isTextual()) {
+            if (!value.isString()) {
                 throw new IllegalArgumentException("no text \"" + field + "\"");
             }
-            return value.textValue();
+            return value.stringValue(null);
         }
 
         private static long number(JsonNode node, String field) {

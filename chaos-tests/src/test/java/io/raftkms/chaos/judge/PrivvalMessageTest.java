@@ -3,7 +3,7 @@ package io.raftkms.chaos.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.PrivvalMessage.DelimitedMessages;
@@ -32,10 +32,10 @@ class PrivvalMessageTest {
     @MethodSource("messages")
     void readsWhatNodesAndSignersWrite(String name, JsonNode vector) throws MalformedException {
         PrivvalMessage message = PrivvalMessage.decode(
-                HexFormat.of().parseHex(vector.path("body").asText()));
+                HexFormat.of().parseHex(vector.path("body").asString()));
 
         JsonNode fields = vector.path("fields");
-        switch (vector.path("message").asText()) {
+        switch (vector.path("message").asString()) {
             case "sign_vote_request" -> assertThat(message).isEqualTo(askedVote(fields));
             case "sign_proposal_request" -> assertThat(message).isEqualTo(askedProposal(fields));
             case "signed_vote_response", "signed_proposal_response", "pub_key_response" ->
@@ -43,7 +43,7 @@ class PrivvalMessageTest {
                         .isInstanceOf(
                                 fields.path("error").isObject()
                                         ? PrivvalMessage.Refused.class
-                                        : vector.path("message").asText().startsWith("pub")
+                                        : vector.path("message").asString().startsWith("pub")
                                                 ? PrivvalMessage.PublicKey.class
                                                 : PrivvalMessage.Signed.class);
             case "sign_bytes_request" -> assertThat(message).isInstanceOf(PrivvalMessage.AskedRaw.class);
@@ -62,7 +62,7 @@ class PrivvalMessageTest {
         int type = vote.path("type").asInt();
         long height = vote.path("height").asLong();
         long round = vote.path("round").asLong();
-        String chainId = fields.path("chain_id").asText();
+        String chainId = fields.path("chain_id").asString();
         Block block = Vectors.block(vote.path("block_id"));
         boolean skip = fields.path("skip_extension_signing").asBoolean();
         return new PrivvalMessage.Asked(
@@ -70,7 +70,7 @@ class PrivvalMessageTest {
                 new Canonical.Vote(type, height, round, block, Vectors.timestamp(vote.path("timestamp")), chainId),
                 type == 2 && !block.isNil() && !skip
                         ? Optional.of(
-                                new Canonical.Extension(vote.path("extension").asText(), height, round, chainId))
+                                new Canonical.Extension(vote.path("extension").asString(), height, round, chainId))
                         : Optional.empty());
     }
 
@@ -84,7 +84,7 @@ class PrivvalMessageTest {
                         proposal.path("pol_round").asLong(),
                         Vectors.block(proposal.path("block_id")),
                         Vectors.timestamp(proposal.path("timestamp")),
-                        fields.path("chain_id").asText()),
+                        fields.path("chain_id").asString()),
                 Optional.empty());
     }
 
@@ -92,19 +92,19 @@ class PrivvalMessageTest {
     @MethodSource("replies")
     void readsSlimReplies(String name, JsonNode vector) throws MalformedException {
         PrivvalMessage message = PrivvalMessage.decode(
-                HexFormat.of().parseHex(vector.path("body").asText()));
+                HexFormat.of().parseHex(vector.path("body").asString()));
 
         if (vector.has("pub_key")) {
             assertThat(message)
                     .isEqualTo(
-                            new PrivvalMessage.PublicKey(vector.path("pub_key").asText()));
+                            new PrivvalMessage.PublicKey(vector.path("pub_key").asString()));
         } else {
             assertThat(message).isInstanceOf(PrivvalMessage.Signed.class);
             PrivvalMessage.Signed signed = (PrivvalMessage.Signed) message;
-            assertThat(signed.signature()).isEqualTo(vector.path("signature").asText());
+            assertThat(signed.signature()).isEqualTo(vector.path("signature").asString());
             assertThat(signed.timestamp()).isEqualTo(Vectors.timestamp(vector.path("timestamp")));
             assertThat(signed.extensionSignature().orElse(""))
-                    .isEqualTo(vector.path("extension_signature").asText());
+                    .isEqualTo(vector.path("extension_signature").asString());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.judge;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Timestamp;
 import java.io.IOException;
@@ -19,7 +19,7 @@ final class Vectors {
         try (InputStream in = Vectors.class.getResourceAsStream("/vectors/" + file)) {
             JsonNode cases = new ObjectMapper().readTree(in).path(list);
             return StreamSupport.stream(cases.spliterator(), false)
-                    .map(node -> Arguments.of(node.path("name").asText(), node));
+                    .map(node -> Arguments.of(node.path("name").asString(), node));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
@@ -28,9 +28,9 @@ final class Vectors {
     static Block block(JsonNode node) {
         return node.isObject()
                 ? new Block(
-                        node.path("hash").asText(),
+                        node.path("hash").asString(),
                         node.path("total").asLong(),
-                        node.path("part_hash").asText())
+                        node.path("part_hash").asString())
                 : Block.NIL;
     }
 

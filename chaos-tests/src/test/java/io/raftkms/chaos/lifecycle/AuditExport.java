@@ -1,7 +1,7 @@
 package io.raftkms.chaos.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ record AuditExport(List<JsonNode> lines) {
 
     List<JsonNode> of(String kind) {
         return lines.stream()
-                .filter(line -> line.path("kind").asText().equals(kind))
+                .filter(line -> line.path("kind").asString().equals(kind))
                 .toList();
     }
 
@@ -38,12 +38,12 @@ record AuditExport(List<JsonNode> lines) {
     }
 
     private static Instant time(JsonNode line) {
-        return Instant.parse(line.path("time").asText());
+        return Instant.parse(line.path("time").asString());
     }
 
     /** Formats the fields height, round and step as h/r/s. */
     static String position(JsonNode of) {
-        return of.path("height").asText() + "/" + of.path("round").asText() + "/"
-                + of.path("step").asText();
+        return of.path("height").asString() + "/" + of.path("round").asString() + "/"
+                + of.path("step").asString();
     }
 }

@@ -3,8 +3,8 @@ package io.raftkms.chaos.lifecycle;
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
@@ -70,7 +70,7 @@ class AuditLifecycle {
             assertThat(member.command("audit", "verify")).contains("is intact");
             audits.put(member, AuditExport.parse(member.command("audit", "export", "--json")));
             assertThat(audits.get(member).of("applied"))
-                    .filteredOn(line -> line.path("decision").asText().equals("reserve"))
+                    .filteredOn(line -> line.path("decision").asString().equals("reserve"))
                     .as("reservations that %s applied", member.name())
                     .hasSize(SIGNED);
         }
@@ -157,19 +157,19 @@ class AuditLifecycle {
     /** Counts positions, not lines: a node that asks again after a broken connection is answered again. */
     private void releasesAndLocalAnswersAreThere(AuditExport all) {
         assertThat(all.of("release"))
-                .allMatch(line -> line.path("validator").asText().equals(validator.address()))
-                .allMatch(line -> line.path("signature").asText().length() == 128)
+                .allMatch(line -> line.path("validator").asString().equals(validator.address()))
+                .allMatch(line -> line.path("signature").asString().length() == 128)
                 .hasSizeGreaterThan(SIGNED);
         assertThat(all.of("release").stream().map(AuditExport::position).distinct())
                 .as("places that all members together have released for")
                 .hasSize(SIGNED);
         assertThat(all.of("local"))
                 .filteredOn(line -> AuditExport.position(line).equals("4/0/prevote"))
-                .extracting(line -> line.path("decision").asText())
+                .extracting(line -> line.path("decision").asString())
                 .contains("reuse", "refuse");
         assertThat(all.of("answer"))
                 .anyMatch(line -> AuditExport.position(line).equals("4/0/prevote")
-                        && line.path("outcome").asText().equals("refused"));
+                        && line.path("outcome").asString().equals("refused"));
     }
 
     private void conflictIsListed(Map<Member, AuditExport> audits) throws Exception {
@@ -181,9 +181,9 @@ class AuditLifecycle {
                 JSON.readTree(told.command("audit", "conflicts", "--json")).at("/conflicts/0");
 
         assertThat(AuditExport.position(conflict)).isEqualTo("4/0/prevote");
-        assertThat(conflict.path("validator").asText()).isEqualTo(validator.address());
-        assertThat(conflict.at("/asked/sign_bytes").asText()).isEqualTo(signBytes(SECOND));
-        assertThat(conflict.at("/reserved/sign_bytes").asText()).isEqualTo(signBytes(FIRST));
+        assertThat(conflict.path("validator").asString()).isEqualTo(validator.address());
+        assertThat(conflict.at("/asked/sign_bytes").asString()).isEqualTo(signBytes(SECOND));
+        assertThat(conflict.at("/reserved/sign_bytes").asString()).isEqualTo(signBytes(FIRST));
     }
 
     private String signBytes(Block block) {
@@ -237,19 +237,19 @@ class AuditLifecycle {
         JsonNode log = JSON.readTree(program.mustRun(LIMIT, "log", "inspect", copy.toString(), "--json"));
 
         assertThat(content(copy)).as("what inspectors leave behind").isEqualTo(before);
-        assertThat(state.at("/identity/member").asText()).isEqualTo(member.name());
+        assertThat(state.at("/identity/member").asString()).isEqualTo(member.name());
         assertThat(AuditExport.position(state.at("/watermark/0/mark"))).isEqualTo("4/0/prevote");
         assertThat(state.path("damages")).isEmpty();
         assertThat(log.path("segments")).isNotEmpty();
         assertThat(log.path("damages")).isEmpty();
         List<JsonNode> reserved = new ArrayList<>();
         log.path("entries").forEach(entry -> {
-            if (entry.path("kind").asText().equals("reserve")) {
+            if (entry.path("kind").asString().equals("reserve")) {
                 reserved.add(entry);
             }
         });
         assertThat(reserved).hasSize(SIGNED);
-        assertThat(reserved.get(SIGNED - 1).path("sign_bytes").asText()).isEqualTo(signBytes(FIRST));
+        assertThat(reserved.get(SIGNED - 1).path("sign_bytes").asString()).isEqualTo(signBytes(FIRST));
     }
 
     /** For all files and directories: the time of the last change, and the bytes. */

@@ -3,8 +3,8 @@ package io.raftkms.chaos.lifecycle;
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
@@ -73,8 +73,8 @@ class HandoverLifecycle {
             assertThat(back.errors()).contains("RK-2202", "is sealed at 13/0/precommit");
         }
         JsonNode file = JSON.readTree(exported.toFile());
-        assertThat(file.path("height").textValue()).isEqualTo("13");
-        assertThat(file.path("signature").textValue()).isNotEmpty();
+        assertThat(file.path("height").stringValue(null)).isEqualTo("13");
+        assertThat(file.path("signature").stringValue(null)).isNotEmpty();
 
         try (ProcessCluster second = waiting()) {
             assertThat(imported(second, exported)).contains("\"note\" : null");
@@ -131,9 +131,9 @@ class HandoverLifecycle {
             assertThat(gauge(cluster.awaitLeader(), "raftkms_key_sealed")).isEqualTo("1");
         }
         JsonNode file = JSON.readTree(exported.toFile());
-        assertThat(file.path("height").textValue()).isEqualTo("18");
+        assertThat(file.path("height").stringValue(null)).isEqualTo("18");
         assertThat(file.path("step").intValue()).isEqualTo(2);
-        assertThat(file.path("block_id").path("hash").textValue()).hasSize(64);
+        assertThat(file.path("block_id").path("hash").stringValue(null)).hasSize(64);
     }
 
     private static void dryRunShowsTheAgeOfTheFile(ProcessCluster cluster, Path state) throws Exception {

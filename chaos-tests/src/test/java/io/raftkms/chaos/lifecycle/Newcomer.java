@@ -2,8 +2,8 @@ package io.raftkms.chaos.lifecycle;
 
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -92,9 +92,9 @@ record Newcomer(Member member, String argument, String fingerprint) {
                 "softsign",
                 "empty-share",
                 "--threshold",
-                share.required("threshold").asText(),
+                share.required("threshold").asString(),
                 "--public-key",
-                share.required("public_key_hex").asText(),
+                share.required("public_key_hex").asString(),
                 file);
     }
 

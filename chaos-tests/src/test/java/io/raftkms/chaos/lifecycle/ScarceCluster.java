@@ -245,7 +245,7 @@ final class ScarceCluster implements AutoCloseable {
                     victims,
                     () -> members.member(victim)
                             .read("/api/status")
-                            .findValuesAsText("role")
+                            .findValuesAsString("role")
                             .contains("candidate"));
             members.thaw(other);
         }

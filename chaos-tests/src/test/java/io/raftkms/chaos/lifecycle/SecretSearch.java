@@ -1,6 +1,6 @@
 package io.raftkms.chaos.lifecycle;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.math.BigInteger;
@@ -98,7 +98,7 @@ public final class SecretSearch {
 
     private static byte[] base64(Path file, String field) throws IOException {
         return Base64.getDecoder()
-                .decode(new ObjectMapper().readTree(file.toFile()).at(field).asText());
+                .decode(new ObjectMapper().readTree(file.toFile()).at(field).asString());
     }
 
     static byte[] reversed(byte[] bytes) {

@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
@@ -44,9 +44,9 @@ class SiteDrillLifecycle {
             assertThat(drill.exitCode()).as(drill.output() + drill.errors()).isIn(0, 25);
             JsonNode report = new ObjectMapper()
                     .readTree(validator.directory().resolve("fra.json").toFile());
-            assertThat(report.path("verdict").asText()).isIn("held", "late");
-            assertThat(report.path("silent_members")).map(JsonNode::asText).containsExactly("a");
-            assertThat(report.at("/outage/to").asText()).isEqualTo("b");
+            assertThat(report.path("verdict").asString()).isIn("held", "late");
+            assertThat(report.path("silent_members")).map(JsonNode::asString).containsExactly("a");
+            assertThat(report.at("/outage/to").asString()).isEqualTo("b");
             assertThat(report.at("/outage/signed_while_away").asLong()).isPositive();
             assertThat(cluster.member("a").command("audit", "export")).contains("/v1/drill/site?site=fra&seconds=20");
             load.awaitMore(RATE);

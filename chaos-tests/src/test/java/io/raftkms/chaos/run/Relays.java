@@ -1,7 +1,7 @@
 package io.raftkms.chaos.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -169,7 +169,7 @@ public final class Relays implements AutoCloseable {
             for (String text :
                     member.attempt("audit", "export", "--json").output().lines().toList()) {
                 JsonNode line = json.readTree(text);
-                if (line.path("kind").asText().equals("release") && line.has("height")) {
+                if (line.path("kind").asString().equals("release") && line.has("height")) {
                     released++;
                     signed(line, asked, "audit of " + member.name())
                             .ifPresentOrElse(
@@ -190,10 +190,10 @@ public final class Relays implements AutoCloseable {
         Position at = new Position(
                 line.path("height").asLong(),
                 line.path("round").asLong(),
-                STEPS.indexOf(line.path("step").asText()));
-        Instant time = Instant.parse(line.path("signed_time").asText());
-        String signature = line.path("signature").asText();
-        String key = line.path("key").asText().replaceFirst(".*:", "");
+                STEPS.indexOf(line.path("step").asString()));
+        Instant time = Instant.parse(line.path("signed_time").asString());
+        String signature = line.path("signature").asString();
+        String key = line.path("key").asString().replaceFirst(".*:", "");
         HexFormat hex = HexFormat.of();
         for (Observation request : asked.getOrDefault(at, List.of())) {
             byte[] bytes = hex.parseHex(request.signBytes());
@@ -206,7 +206,7 @@ public final class Relays implements AutoCloseable {
             if (Ed25519Key.of(key).verifies(bytes, hex.parseHex(signature))) {
                 return Optional.of(new Observation(
                         Observation.Event.SIGNATURE,
-                        line.path("validator").asText(),
+                        line.path("validator").asString(),
                         "",
                         request.kind(),
                         request.chainId(),

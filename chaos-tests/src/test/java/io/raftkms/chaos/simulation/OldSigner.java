@@ -1,7 +1,7 @@
 package io.raftkms.chaos.simulation;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;

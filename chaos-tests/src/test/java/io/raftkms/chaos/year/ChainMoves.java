@@ -138,7 +138,7 @@ final class ChainMoves implements HostedRun {
                     chain.id() + " prepared, with its key on every member, as " + member.name() + " sees it",
                     () -> members.chains(member).get(chain.id()),
                     line -> line != null
-                            && line.path("state").asText().equals("prepared")
+                            && line.path("state").asString().equals("prepared")
                             && line.path("with_key").size() == members.all().size());
         }
         checkCommits("add " + chain.id());
@@ -268,7 +268,7 @@ final class ChainMoves implements HostedRun {
         Waiting.until(
                 "state signing of " + chain.id(),
                 () -> members.chains(members.leader()).get(chain.id()),
-                line -> line.path("state").asText().equals("signing"));
+                line -> line.path("state").asString().equals("signing"));
     }
 
     /** Whether the command has begun to talk to its member. */

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
@@ -145,7 +145,7 @@ final class HostedMembers implements AutoCloseable {
         Map<String, JsonNode> chains = new HashMap<>();
         JSON.readTree(member.command("chain", "list", "--json"))
                 .path("chains")
-                .forEach(chain -> chains.put(chain.path("chain_id").asText(), chain));
+                .forEach(chain -> chains.put(chain.path("chain_id").asString(), chain));
         return chains;
     }
 

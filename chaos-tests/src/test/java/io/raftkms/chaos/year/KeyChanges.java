@@ -2,7 +2,7 @@ package io.raftkms.chaos.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -142,7 +142,7 @@ final class KeyChanges implements HostedRun {
                 .decode(TestChain.JSON
                         .readTree(backup.toFile())
                         .at("/pub_key/value")
-                        .asText());
+                        .asString());
         String newAddress = TestChain.address(newKey);
 
         Member leader = members.leader();
@@ -187,7 +187,7 @@ final class KeyChanges implements HostedRun {
                 .pollInSameThread()
                 .pollInterval(KILL_CHECK_INTERVAL)
                 .until(() ->
-                        !node.call("/validators").findValuesAsText("address").contains(oldAddress));
+                        !node.call("/validators").findValuesAsString("address").contains(oldAddress));
         leader.process().kill9();
     }
 
@@ -202,15 +202,15 @@ final class KeyChanges implements HostedRun {
         JsonNode shown = Waiting.until(
                 "state signing of " + chain.id() + ", and no pending rotation",
                 () -> json(leader, "chain", "show", chain.id(), "--json").path("chain"),
-                line -> line.path("state").asText().equals("signing")
+                line -> line.path("state").asString().equals("signing")
                         && !line.path("definition").hasNonNull("next"));
-        assertThat(shown.at("/definition/public_key").asText()).isEqualTo(hex(newKey));
+        assertThat(shown.at("/definition/public_key").asString()).isEqualTo(hex(newKey));
         assertThat(shown.path("with_key")).as("members with the new key").hasSameSizeAs(members.all());
         assertThat(shown.at("/definition/threshold").asInt()).as("threshold").isEqualTo(variant.relayed ? 2 : 0);
 
         JsonNode ledger = json(leader, "state", "show", "--json");
         JsonNode old = entry(ledger, oldKey);
-        assertThat(old.path("state").asText()).as("state of the old key").isEqualTo("sealed");
+        assertThat(old.path("state").asString()).as("state of the old key").isEqualTo("sealed");
         assertThat(old.at("/mark/height").asLong()).as("the old key's mark").isLessThan(switched);
         JsonNode successor = entry(ledger, newKey);
         assertThat(successor.at("/mark/height").asLong())
@@ -220,7 +220,7 @@ final class KeyChanges implements HostedRun {
 
     private static JsonNode entry(JsonNode ledger, byte[] key) {
         for (JsonNode entry : ledger.path("keys")) {
-            if (entry.path("public_key").asText().equals(hex(key))) {
+            if (entry.path("public_key").asString().equals(hex(key))) {
                 return entry;
             }
         }

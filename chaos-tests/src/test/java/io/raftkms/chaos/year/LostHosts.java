@@ -1,6 +1,6 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
@@ -240,7 +240,7 @@ public final class LostHosts {
     }
 
     private static long connectedNodes(JsonNode status) {
-        return status.at("/chains/0/links").findValuesAsText("state").stream()
+        return status.at("/chains/0/links").findValuesAsString("state").stream()
                 .filter("admitted"::equals)
                 .count();
     }
@@ -251,7 +251,7 @@ public final class LostHosts {
 
     private static List<String> warnings(JsonNode status) {
         List<String> warnings = new ArrayList<>();
-        status.required("verdict").required("warnings").forEach(warning -> warnings.add(warning.asText()));
+        status.required("verdict").required("warnings").forEach(warning -> warnings.add(warning.asString()));
         return warnings;
     }
 

@@ -1,6 +1,6 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
@@ -71,7 +71,7 @@ final class Prometheus implements AutoCloseable {
                 "http://" + address + "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
         JsonNode answer =
                 TestChain.JSON.readTree(HttpGet.of(http, uri, Waiting.LIMIT).body());
-        if (!answer.path("status").asText().equals("success")) {
+        if (!answer.path("status").asString().equals("success")) {
             throw new IOException(query + ": " + answer);
         }
         List<String> labels = new ArrayList<>();

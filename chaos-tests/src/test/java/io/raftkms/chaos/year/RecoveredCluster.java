@@ -1,6 +1,6 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
@@ -105,8 +105,8 @@ public final class RecoveredCluster implements AutoCloseable {
                 .readTree(onFollower(words.toArray(String[]::new)))
                 .path("chains")) {
             outcomes.merge(
-                    chain.path("chain_id").asText(),
-                    chain.path("outcome").asText(),
+                    chain.path("chain_id").asString(),
+                    chain.path("outcome").asString(),
                     (first, second) -> first + "," + second);
         }
         return outcomes;
@@ -123,7 +123,7 @@ public final class RecoveredCluster implements AutoCloseable {
     /** Runs a command, which must succeed, on a member that does not lead. */
     public String onFollower(String... words) throws IOException, InterruptedException {
         boolean firstLeads =
-                TestChain.JSON.readTree(status()).path("leader").asText().equals(NAMES.get(0));
+                TestChain.JSON.readTree(status()).path("leader").asString().equals(NAMES.get(0));
         return run(
                 List.of(words),
                 List.of("-c", configuration(NAMES.get(firstLeads ? 1 : 0)).toString()));
@@ -136,7 +136,7 @@ public final class RecoveredCluster implements AutoCloseable {
         Waiting.until(
                 "a leader, and every member",
                 () -> TestChain.JSON.readTree(status()),
-                status -> status.path("leader").isTextual()
+                status -> status.path("leader").isString()
                         && status.path("members").findValues("reachable").stream()
                                 .allMatch(JsonNode::asBoolean));
     }

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.Printed;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -82,7 +82,7 @@ final class SdkChain extends TestChain {
         node.run("init", "validator-" + power, "--chain-id", id);
         String account = JSON.readTree(node.run("keys", "add", "operator", KEYRING, "--output=json"))
                 .path("address")
-                .asText();
+                .asString();
         node.run("genesis", "add-genesis-account", account, stake(1000));
         if (node != other) {
             other.run("genesis", "add-genesis-account", account, stake(1000));
@@ -122,10 +122,10 @@ final class SdkChain extends TestChain {
         List<String> evidence = new ArrayList<>();
         query("evidence", "list").path("evidence").forEach(found -> evidence.add(found.toString()));
         for (JsonNode info : query("slashing", "signing-infos").path("info")) {
-            if (info.path("address").asText().startsWith(consensusAddress)) {
+            if (info.path("address").asString().startsWith(consensusAddress)) {
                 return new Standing(
                         info.path("missed_blocks_counter").asLong(),
-                        Instant.parse(info.path("jailed_until").asText()),
+                        Instant.parse(info.path("jailed_until").asString()),
                         info.path("tombstoned").asBoolean(),
                         evidence);
             }

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.year;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
@@ -51,11 +51,11 @@ final class Signers implements AutoCloseable {
 
         static Line of(JsonNode all, String chainId) {
             for (JsonNode chain : all.path("chains")) {
-                if (chain.path("chain_id").asText().equals(chainId)) {
+                if (chain.path("chain_id").asString().equals(chainId)) {
                     return new Line(
-                            chain.path("state").asText(),
-                            chain.path("cause").asText(""),
-                            chain.path("next").asText(""),
+                            chain.path("state").asString(),
+                            chain.path("cause").asString(""),
+                            chain.path("next").asString(""),
                             all.at("/health/healthy").asBoolean());
                 }
             }
@@ -133,7 +133,7 @@ final class Signers implements AutoCloseable {
         return Waiting.until(
                 "the standing " + standing,
                 () -> JSON.readTree(HttpGet.of(http, page, CALL).body()).at("/chains/0/slashing"),
-                slashing -> slashing.path("standing").asText().equals(standing));
+                slashing -> slashing.path("standing").asString().equals(standing));
     }
 
     private String status(String... options) throws IOException, InterruptedException {

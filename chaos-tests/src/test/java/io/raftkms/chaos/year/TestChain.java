@@ -2,8 +2,8 @@ package io.raftkms.chaos.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -68,7 +68,7 @@ abstract class TestChain implements AutoCloseable {
         firstKey = Base64.getDecoder()
                 .decode(JSON.readTree(ours.keyFile().toFile())
                         .at("/pub_key/value")
-                        .asText());
+                        .asString());
         address = address(firstKey);
     }
 
@@ -146,7 +146,7 @@ abstract class TestChain implements AutoCloseable {
                 () -> other.call("/commit?height=" + height),
                 read -> read.path("canonical").asBoolean());
         for (JsonNode signature : commit.at("/signed_header/commit/signatures")) {
-            if (signature.path("validator_address").asText().equals(address)) {
+            if (signature.path("validator_address").asString().equals(address)) {
                 return signature.path("block_id_flag").asInt() == 2 ? Precommit.BLOCK : Precommit.NIL;
             }
         }
@@ -179,7 +179,7 @@ abstract class TestChain implements AutoCloseable {
 
     long power(long height, String address) throws IOException, InterruptedException {
         for (JsonNode validator : other.call("/validators?height=" + height).path("validators")) {
-            if (validator.path("address").asText().equals(address)) {
+            if (validator.path("address").asString().equals(address)) {
                 return validator.path("voting_power").asLong();
             }
         }

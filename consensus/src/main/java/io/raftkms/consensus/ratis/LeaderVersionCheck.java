@@ -1,6 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.message.UpgradeFloor;
@@ -124,8 +125,8 @@ public final class LeaderVersionCheck implements ServerInterceptor {
 
     private static String versionIn(byte[] facts) {
         try {
-            return JSON.readTree(facts).path("version").asText();
-        } catch (IOException _) {
+            return JSON.readTree(facts).path("version").asString("");
+        } catch (JacksonException _) {
             return "";
         }
     }

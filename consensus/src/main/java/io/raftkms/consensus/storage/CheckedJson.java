@@ -1,14 +1,14 @@
 package io.raftkms.consensus.storage;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DiskFault.Repair;
@@ -29,10 +29,9 @@ public final class CheckedJson {
     private static final String CHECKSUM = "sha256";
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
     private static final ObjectWriter WRITER =
-            MAPPER.writer(new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
+            MAPPER.writer().with(new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
 
     private CheckedJson() {}
 
@@ -50,7 +49,7 @@ public final class CheckedJson {
         JsonNode node;
         try {
             node = MAPPER.readTree(bytes);
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             throw new DamagedFileException("it is not JSON");
         }
         if (!(node instanceof ObjectNode fields) || fields.remove(CHECKSUM) == null) {
@@ -63,11 +62,7 @@ public final class CheckedJson {
     }
 
     private static byte[] text(ObjectNode fields) {
-        try {
-            return (WRITER.writeValueAsString(fields) + "\n").getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the JSON tree", e);
-        }
+        return (WRITER.writeValueAsString(fields) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Reads the fields of a {@link CheckedJson} file by name and type. */
@@ -106,10 +101,10 @@ public final class CheckedJson {
 
         String text(String name) throws DamagedFileException {
             JsonNode value = node.path(name);
-            if (!value.isTextual()) {
+            if (!value.isString()) {
                 throw new DamagedFileException("missing or invalid string field " + name);
             }
-            return value.textValue();
+            return value.stringValue();
         }
 
         /** A whole number, at least 0. */

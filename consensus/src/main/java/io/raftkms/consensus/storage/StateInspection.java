@@ -1,6 +1,6 @@
 package io.raftkms.consensus.storage;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.MessageCode;

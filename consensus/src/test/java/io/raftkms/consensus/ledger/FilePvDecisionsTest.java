@@ -2,7 +2,7 @@ package io.raftkms.consensus.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.DoubleSignRule;
@@ -100,7 +100,7 @@ class FilePvDecisionsTest {
                 signer.restart();
             }
             Reservation request = recording.request(step);
-            String expected = step.get("result").asText();
+            String expected = step.get("result").asString();
             Optional<Difference> difference = Optional.empty();
             if (recording.forbiddenExtension(step)) {
                 // The link refuses this request, so it never reaches the ledger.
@@ -115,7 +115,7 @@ class FilePvDecisionsTest {
 
         private Optional<Difference> compare(String where, JsonNode step, Reservation request, Decision decision)
                 throws IOException {
-            String expected = step.get("result").asText();
+            String expected = step.get("result").asString();
             String actual = result(request, decision);
             if (actual.equals(expected)) {
                 if (decision instanceof Decision.Refuse refuse) {
@@ -132,11 +132,11 @@ class FilePvDecisionsTest {
             ByteString signBytes = signBytes(decision);
             assertThat(recording.sign(signBytes))
                     .as(where)
-                    .isEqualTo(step.get("sig").asText());
+                    .isEqualTo(step.get("sig").asString());
             assertThat(recording.time(signBytes)).as(where).isEqualTo(step.get("sig_time"));
             assertThat(recording.extensionSignature(step))
                     .as(where)
-                    .isEqualTo(Optional.ofNullable(step.get("ext_sig")).map(JsonNode::asText));
+                    .isEqualTo(Optional.ofNullable(step.get("ext_sig")).map(JsonNode::asString));
             assertThat(released.merge(request.at(), signBytes, (first, second) -> first))
                     .as(where)
                     .isEqualTo(signBytes);
@@ -146,12 +146,12 @@ class FilePvDecisionsTest {
             boolean proposal = request.at().step() == Step.PROPOSAL;
             if (decision instanceof Decision.Refuse) {
                 assertThat(proposal).as(where).isTrue();
-                assertThat(step.get("result").asText()).as(where).isEqualTo("reused");
+                assertThat(step.get("result").asString()).as(where).isEqualTo("reused");
                 return Difference.REUSED_PROPOSAL_REFUSED;
             }
             // FilePV refuses here. Our answer may only repeat bytes that were released before, and only below the mark.
             assertThat(decision).as(where).isInstanceOf(Decision.Reuse.class);
-            assertThat(step.get("error").asText()).as(where).contains("regression");
+            assertThat(step.get("error").asString()).as(where).contains("regression");
             assertThat(request.at()).as(where).isLessThan(signer.state().mark());
             assertThat(signBytes(decision)).as(where).isEqualTo(released.get(request.at()));
             if (signBytes(decision).equals(request.signBytes())) {
@@ -166,7 +166,7 @@ class FilePvDecisionsTest {
          * regression.
          */
         private void assertMeaning(String where, JsonNode step, Reservation request, Decision.Refuse refuse) {
-            String error = step.get("error").asText();
+            String error = step.get("error").asString();
             assertThat(error).as(where).doesNotContain(FORBIDDEN_EXTENSION);
             String meaning = switch (refuse.reason()) {
                 case HEIGHT_REGRESSION -> "height regression";

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.ledger;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -106,18 +106,18 @@ final class FilePvRecording {
     }
 
     private String chainId() {
-        return root.get("chain_id").asText();
+        return root.get("chain_id").asString();
     }
 
     private static HeightRoundStep position(JsonNode step) {
         return new HeightRoundStep(
                 step.get("height").asLong(),
                 step.get("round").asInt(),
-                Step.valueOf(step.get("kind").asText().toUpperCase(Locale.ROOT)));
+                Step.valueOf(step.get("kind").asString().toUpperCase(Locale.ROOT)));
     }
 
     private static boolean isPrecommitForABlock(JsonNode step) {
-        return step.get("kind").asText().equals("precommit")
+        return step.get("kind").asString().equals("precommit")
                 && !step.get("block").isNull();
     }
 
@@ -125,7 +125,7 @@ final class FilePvRecording {
         if (step.get("block").isNull()) {
             return BlockId.NIL;
         }
-        JsonNode block = root.get("blocks").get(step.get("block").asText());
+        JsonNode block = root.get("blocks").get(step.get("block").asString());
         return new BlockId(
                 ByteString.copyFrom(bytes(block.get("hash"))),
                 block.get("total").asLong(),
@@ -137,7 +137,7 @@ final class FilePvRecording {
     }
 
     private static byte[] bytes(JsonNode hex) {
-        return HexFormat.of().parseHex(hex.asText());
+        return HexFormat.of().parseHex(hex.asString());
     }
 
     /** Converts through text, so that the numbers have the same types as those read from the file. */

@@ -1,14 +1,14 @@
 package io.raftkms.protocol.files;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 import io.raftkms.protocol.privval.PrintableText;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -32,7 +32,6 @@ final class JsonFields {
                             .build())
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,40}");
@@ -52,10 +51,8 @@ final class JsonFields {
         JsonNode node;
         try {
             node = JSON.readTree(content);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw notJson(kind, e.getLocation());
-        } catch (IOException _) {
-            throw notJson(kind, null);
         }
         if (!node.isObject()) {
             // Whatever kind was expected, the file may be a key in quotes.
@@ -65,8 +62,8 @@ final class JsonFields {
         return new JsonFields(kind, "", node);
     }
 
-    private static FileFormatException notJson(FileKind kind, JsonLocation at) {
-        String where = at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
+    private static FileFormatException notJson(FileKind kind, TokenStreamLocation at) {
+        String where = at == null || at.getLineNr() < 0 ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
         return new FileFormatException(
                 kind,
                 FileProblem.MALFORMED,
@@ -85,7 +82,7 @@ final class JsonFields {
     }
 
     boolean isText(String field) {
-        return node.path(field).isTextual();
+        return node.path(field).isString();
     }
 
     boolean isObject(String field) {
@@ -98,8 +95,7 @@ final class JsonFields {
     }
 
     JsonFields allowOnly(List<String> known) throws FileFormatException {
-        for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
+        for (String name : node.propertyNames()) {
             if (!known.contains(name)) {
                 boolean plain = PLAIN_NAME.matcher(name).matches();
                 String found = plain ? "an unknown field" : "the unknown field " + PrintableText.quote(name);
@@ -119,10 +115,10 @@ final class JsonFields {
 
     String text(String field, String expected) throws FileFormatException {
         JsonNode value = present(field, expected);
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw bad(field, describe(kind, value), expected);
         }
-        return value.textValue();
+        return value.stringValue();
     }
 
     /** Reads a quoted integer, which is how Go and Rust write 64-bit numbers. */
@@ -178,8 +174,8 @@ final class JsonFields {
             case ARRAY -> "a list";
             case NULL -> "null";
             case BOOLEAN -> "true or false";
-            case NUMBER -> secret ? "a number" : "the number " + value.asText();
-            case STRING -> secret ? "a string" : "the text " + PrintableText.quote(value.textValue());
+            case NUMBER -> secret ? "a number" : "the number " + value.asString();
+            case STRING -> secret ? "a string" : "the text " + PrintableText.quote(value.stringValue());
             case BINARY, MISSING, POJO -> "nothing";
         };
     }

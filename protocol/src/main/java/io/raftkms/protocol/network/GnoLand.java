@@ -1,8 +1,8 @@
 package io.raftkms.protocol.network;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.PrivvalReply;
@@ -114,7 +114,7 @@ record GnoLand() implements Network {
     private static void hashesToHex(JsonNode blockId) {
         for (JsonNode parent : List.of(blockId, blockId.path("parts"))) {
             if (parent instanceof ObjectNode hashed) {
-                hashed.put("hash", hex(hashed.path("hash").asText("")));
+                hashed.put("hash", hex(hashed.path("hash").asString("")));
             }
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One key in every form in which operators keep it, and files that they confuse with it. */
 class ImportedKeyTest {
     private static final byte[] FILE = Vectors.read("statefiles/empty/priv_validator_key.json");
-    private static final String VALUE = Vectors.json(FILE).at("/priv_key/value").textValue();
+    private static final String VALUE = Vectors.json(FILE).at("/priv_key/value").stringValue(null);
     private static final byte[] BOTH = Base64.getDecoder().decode(VALUE);
     private static final String HEX = HexFormat.of().formatHex(BOTH);
     private static final byte[] SEED = HexFormat.of().parseHex(HEX.substring(0, 64));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.KeyType;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeyFilesTest {
     private static final byte[] GOOD = Vectors.read("statefiles/empty/priv_validator_key.json");
     private static final String SECRET =
-            Vectors.json(GOOD).at("/priv_key/value").textValue();
+            Vectors.json(GOOD).at("/priv_key/value").stringValue(null);
 
     @Test
     void refusesPrivateValueWhoseSecondHalfIsAnotherPublicKey() throws Exception {
@@ -209,7 +209,7 @@ class KeyFilesTest {
     @Test
     void damagedLongKeyIsRefused() {
         ObjectNode file = (ObjectNode) Vectors.json(Vectors.read("keyfiles/ml_dsa_65.json"));
-        String value = file.at("/priv_key/value").textValue();
+        String value = file.at("/priv_key/value").stringValue(null);
         ((ObjectNode) file.path("priv_key")).put("value", "AAAA" + value.substring(4));
 
         FileFormatException e = refused(file.toString());

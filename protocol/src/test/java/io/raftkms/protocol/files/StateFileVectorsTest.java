@@ -2,7 +2,7 @@ package io.raftkms.protocol.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.SignatureVerifier;
@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Key and state files written by CometBFT at several stages. */
 class StateFileVectorsTest {
     private static final JsonNode EXPECTED = Vectors.json("statefiles/expected.json");
-    private static final String CHAIN = EXPECTED.get("chain_id").textValue();
+    private static final String CHAIN = EXPECTED.get("chain_id").stringValue(null);
 
     static Stream<Arguments> directories() {
         return Vectors.elements(EXPECTED.get("states"))
-                .map(state -> Arguments.of(state.get("dir").textValue(), state));
+                .map(state -> Arguments.of(state.get("dir").stringValue(null), state));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -33,10 +33,10 @@ class StateFileVectorsTest {
 
         PrivValidatorKeyFile key = PrivValidatorKeyFile.parse(content);
 
-        assertThat(key.publicKey().type()).hasToString(expected.get("key_type").textValue());
+        assertThat(key.publicKey().type()).hasToString(expected.get("key_type").stringValue(null));
         assertThat(key.publicKey().bytes()).isEqualTo(Vectors.hex(expected.get("public_key")));
         assertThat(ConsensusAddress.of(key.publicKey()))
-                .hasToString(expected.get("address").textValue());
+                .hasToString(expected.get("address").stringValue(null));
         assertThat(key.secret().copy())
                 .isEqualTo(Vectors.hex(expected.get("seed")).toByteArray());
         assertThat(key.encode()).isEqualTo(content);

@@ -3,7 +3,7 @@ package io.raftkms.protocol.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -24,7 +24,7 @@ class TmkmsStateFileTest {
 
     static Stream<Arguments> states() {
         return Vectors.elements(EXPECTED.get("states"))
-                .map(state -> Arguments.of(state.get("file").textValue(), state));
+                .map(state -> Arguments.of(state.get("file").stringValue(null), state));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -52,7 +52,7 @@ class TmkmsStateFileTest {
                 SecretSeed.copyOf(Vectors.hex(EXPECTED.get("key").get("seed")).toByteArray());
 
         ImportedState imported =
-                ImportedState.of(state, EXPECTED.get("chain_id").textValue(), seed.ed25519PublicKey());
+                ImportedState.of(state, EXPECTED.get("chain_id").stringValue(null), seed.ed25519PublicKey());
 
         if (expected.get("height").longValue() == 0) {
             assertThat(imported).isEqualTo(new ImportedState.NothingSigned());
@@ -74,7 +74,7 @@ class TmkmsStateFileTest {
         assertThat(seed.copy()).isEqualTo(Vectors.hex(key.get("seed")).toByteArray());
         assertThat(seed.ed25519PublicKey().bytes()).isEqualTo(Vectors.hex(key.get("public_key")));
         assertThat(ConsensusAddress.of(seed.ed25519PublicKey()))
-                .hasToString(key.get("address").textValue());
+                .hasToString(key.get("address").stringValue(null));
         assertThat(SoftsignKey.encode(seed)).isEqualTo(content);
     }
 

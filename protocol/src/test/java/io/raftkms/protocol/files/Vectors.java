@@ -1,7 +1,7 @@
 package io.raftkms.protocol.files;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +40,6 @@ final class Vectors {
     }
 
     static ByteString hex(JsonNode node) {
-        return ByteString.fromHex(node.textValue());
+        return ByteString.fromHex(node.stringValue(null));
     }
 }

@@ -3,7 +3,7 @@ package io.raftkms.protocol.network;
 import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.raftkms.protocol.Bls12381;
@@ -50,14 +50,14 @@ class NetworkVectorsTest {
         return Network.all().stream().map(network -> {
             VectorFile file = VectorFile.open("networks/" + network.name() + ".json");
             Recording recording = Recording.of(network, file.root());
-            assertThat(file.root().path("origin").asText()).isNotBlank();
-            assertThat(file.list("exchanges").map(one -> one.get("name").asText()))
+            assertThat(file.root().path("origin").asString()).isNotBlank();
+            assertThat(file.list("exchanges").map(one -> one.get("name").asString()))
                     .contains("public key", "ping", "proposal", "prevote", "precommit", "nil precommit");
             return DynamicContainer.dynamicContainer(
                     network.name(),
                     file.list("exchanges")
                             .map(one -> DynamicTest.dynamicTest(
-                                    network.name() + ": " + one.get("name").asText(),
+                                    network.name() + ": " + one.get("name").asString(),
                                     () -> new Exchange(recording, one).replay())));
         });
     }
@@ -67,14 +67,14 @@ class NetworkVectorsTest {
         static Recording of(Network network, JsonNode root) {
             JsonNode file = root.path("key_file").path("priv_key");
             byte[] secret =
-                    Arrays.copyOf(Base64.getDecoder().decode(file.path("value").asText()), SecretSeed.BYTES);
-            KeyType type = file.path("type").asText().equals("tendermint/PrivKeySecp256k1eth")
+                    Arrays.copyOf(Base64.getDecoder().decode(file.path("value").asString()), SecretSeed.BYTES);
+            KeyType type = file.path("type").asString().equals("tendermint/PrivKeySecp256k1eth")
                     ? KeyType.SECP256K1_ETH
                     : network.node().keyType();
             ConsensusPublicKey key = SecretSeed.of(type, secret).orElseThrow().publicKey();
             assertThat(key.bytes()).isEqualTo(hex(root.get("public_key")));
             assertThat(ConsensusAddress.of(key).bytes()).isEqualTo(hex(root.get("address")));
-            return new Recording(network, root.get("chain_id").asText(), ByteString.copyFrom(secret), key);
+            return new Recording(network, root.get("chain_id").asString(), ByteString.copyFrom(secret), key);
         }
 
         ByteString sign(ByteString bytes) {

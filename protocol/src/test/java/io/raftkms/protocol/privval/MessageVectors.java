@@ -5,7 +5,7 @@ import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static io.raftkms.protocol.signbytes.VectorFile.timestamp;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
@@ -54,11 +54,11 @@ final class MessageVectors {
 
     private static Arguments named(JsonNode vector) {
         String dialects = vector.has("dialects") ? " " + vector.get("dialects") : "";
-        return arguments(vector.required("name").asText() + dialects, vector);
+        return arguments(vector.required("name").asString() + dialects, vector);
     }
 
     private static boolean isRequest(JsonNode vector) {
-        return vector.required("message").asText().endsWith("_request");
+        return vector.required("message").asString().endsWith("_request");
     }
 
     static byte[] body(JsonNode vector) {
@@ -67,7 +67,7 @@ final class MessageVectors {
 
     static List<Dialect> dialects(JsonNode vector) {
         List<String> names = new ArrayList<>();
-        vector.required("dialects").forEach(name -> names.add(name.asText()));
+        vector.required("dialects").forEach(name -> names.add(name.asString()));
         return Stream.of(Dialect.values())
                 .filter(dialect -> names.contains(dialect.toString()))
                 .toList();
@@ -75,18 +75,18 @@ final class MessageVectors {
 
     static PrivvalRequest request(JsonNode vector) {
         JsonNode fields = vector.required("fields");
-        return switch (vector.required("message").asText()) {
+        return switch (vector.required("message").asString()) {
             case "ping_request" -> new PrivvalRequest.Ping();
             case "pub_key_request" ->
-                new PrivvalRequest.PubKey(fields.required("chain_id").asText());
+                new PrivvalRequest.PubKey(fields.required("chain_id").asString());
             case "sign_vote_request" ->
                 new PrivvalRequest.SignVote(
-                        fields.required("chain_id").asText(),
+                        fields.required("chain_id").asString(),
                         vote(fields.required("vote")),
                         fields.path("skip_extension_signing").asBoolean(false));
             case "sign_proposal_request" ->
                 new PrivvalRequest.SignProposal(
-                        fields.required("chain_id").asText(), proposal(fields.required("proposal")));
+                        fields.required("chain_id").asString(), proposal(fields.required("proposal")));
             case "sign_bytes_request" -> new PrivvalRequest.RawBytes(bytesField1(hex(fields.required("value"))));
             default -> throw new AssertionError(vector);
         };
@@ -96,18 +96,18 @@ final class MessageVectors {
         JsonNode fields = vector.required("fields");
         if (fields.has("error")) {
             return new PrivvalReply.Error(
-                    answered(vector.required("message").asText()),
+                    answered(vector.required("message").asString()),
                     fields.required("error").required("code").intValue(),
-                    fields.required("error").required("description").asText());
+                    fields.required("error").required("description").asString());
         }
-        return switch (vector.required("message").asText()) {
+        return switch (vector.required("message").asString()) {
             case "ping_response" -> new PrivvalReply.Pong();
             case "pub_key_response" ->
                 fields.has("pub_key_type")
                         ? new PrivvalReply.PubKey(
                                 Optional.empty(),
                                 hex(fields.required("pub_key")),
-                                fields.required("pub_key_type").asText())
+                                fields.required("pub_key_type").asString())
                         : new PrivvalReply.PubKey(Optional.of(key(fields)), ByteString.EMPTY, "");
             case "signed_vote_response" -> signedVote(fields.required("vote"));
             case "signed_proposal_response" -> signedProposal(fields.required("proposal"));
@@ -129,7 +129,7 @@ final class MessageVectors {
     }
 
     static ConsensusPublicKey key(JsonNode fields) {
-        return ConsensusPublicKey.ofHex(fields.required("pub_key").asText());
+        return ConsensusPublicKey.ofHex(fields.required("pub_key").asString());
     }
 
     private static Answered answered(String message) {

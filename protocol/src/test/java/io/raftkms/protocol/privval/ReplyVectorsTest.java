@@ -7,7 +7,7 @@ import static io.raftkms.protocol.privval.MessageVectors.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ class ReplyVectorsTest {
         if (vector.has("pub_key")) {
             return Optional.of(key(vector));
         }
-        return vector.required("name").asText().startsWith("vote")
+        return vector.required("name").asString().startsWith("vote")
                 ? MessageVectors.signedVote(vector)
                 : MessageVectors.signedProposal(vector);
     }

@@ -6,7 +6,7 @@ import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import io.raftkms.protocol.privval.wire.PrivvalWire;

@@ -1,12 +1,12 @@
 package io.raftkms.protocol.secretconnection;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.deser.std.StdDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -157,15 +157,13 @@ record Vectors(
     }
 
     private static final class HexBytes extends StdDeserializer<byte[]> {
-        private static final long serialVersionUID = 1;
-
         HexBytes() {
             super(byte[].class);
         }
 
         @Override
-        public byte[] deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            return hex(parser.getText());
+        public byte[] deserialize(JsonParser parser, DeserializationContext context) {
+            return hex(parser.getString());
         }
     }
 }

@@ -7,7 +7,7 @@ import static io.raftkms.protocol.signbytes.VectorFile.toHex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
@@ -29,7 +29,7 @@ class SignBytesVectorsTest {
         return Stream.of("signbytes.json", "signbytes-upstream.json")
                 .map(VectorFile::open)
                 .flatMap(file -> file.list("cases")
-                        .map(vector -> arguments(vector.required("name").asText(), vector, key(file))));
+                        .map(vector -> arguments(vector.required("name").asString(), vector, key(file))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -37,10 +37,10 @@ class SignBytesVectorsTest {
     void encodesAndSignsAsCometBft(String name, JsonNode vector, TestKey key) {
         ByteString signBytes = signBytes(vector);
 
-        assertThat(toHex(signBytes)).isEqualTo(vector.required("sign_bytes").asText());
+        assertThat(toHex(signBytes)).isEqualTo(vector.required("sign_bytes").asString());
         if (vector.has("signature")) {
             assertThat(toHex(key.sign(signBytes)))
-                    .isEqualTo(vector.required("signature").asText());
+                    .isEqualTo(vector.required("signature").asString());
         }
     }
 
@@ -63,8 +63,8 @@ class SignBytesVectorsTest {
     }
 
     private static ByteString signBytes(JsonNode vector) {
-        String chainId = vector.required("chain_id").asText();
-        return switch (vector.required("kind").asText()) {
+        String chainId = vector.required("chain_id").asString();
+        return switch (vector.required("kind").asString()) {
             case "vote" -> SignBytes.vote(chainId, vote(vector));
             case "proposal" -> SignBytes.proposal(chainId, proposal(vector));
             case "extension" ->
@@ -78,8 +78,8 @@ class SignBytesVectorsTest {
     }
 
     private static CanonicalMessage message(JsonNode vector) {
-        String chainId = vector.required("chain_id").asText();
-        return switch (vector.required("kind").asText()) {
+        String chainId = vector.required("chain_id").asString();
+        return switch (vector.required("kind").asString()) {
             case "vote" -> CanonicalVote.of(chainId, vote(vector));
             case "proposal" -> CanonicalProposal.of(chainId, proposal(vector));
             case "extension" ->

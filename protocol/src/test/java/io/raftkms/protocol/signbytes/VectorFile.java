@@ -1,7 +1,7 @@
 package io.raftkms.protocol.signbytes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +29,7 @@ public record VectorFile(JsonNode root) {
 
     /** Lower-case hex; absent, null and empty are zero bytes. */
     public static ByteString hex(JsonNode node) {
-        return hex(node.asText(""));
+        return hex(node.asString(""));
     }
 
     public static ByteString hex(String hex) {

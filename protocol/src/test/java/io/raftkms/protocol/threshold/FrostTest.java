@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import cafe.cryptography.curve25519.Scalar;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -53,7 +53,7 @@ class FrostTest {
     }
 
     private static ByteString hex(JsonNode text) {
-        return ByteString.copyFrom(HexFormat.of().parseHex(text.asText()));
+        return ByteString.copyFrom(HexFormat.of().parseHex(text.asString()));
     }
 
     @ParameterizedTest
@@ -61,7 +61,7 @@ class FrostTest {
     void givesEveryValueOfTheVectors(int number) throws IOException {
         JsonNode vector = vectors("frost-ed25519.json").get("cases").get(number);
         ConsensusPublicKey group =
-                ConsensusPublicKey.ofHex(vector.get("public_key").asText());
+                ConsensusPublicKey.ofHex(vector.get("public_key").asString());
         List<Scalar> coefficients = new ArrayList<>(
                 List.of(Scalars.of(hex(vector.get("secret_scalar")).toByteArray())));
         vector.get("coefficients").forEach(one -> coefficients.add(Scalars.of(hex(one).toByteArray())));

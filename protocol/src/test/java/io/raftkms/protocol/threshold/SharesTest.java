@@ -3,7 +3,7 @@ package io.raftkms.protocol.threshold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -166,7 +166,7 @@ class SharesTest {
         ConsensusPublicKey key = new ConsensusPublicKey(
                 KeyType.ED25519,
                 ByteString.copyFrom(base64.decode(
-                        vectors.at("/priv_validator_key/pub_key/value").asText())));
+                        vectors.at("/priv_validator_key/pub_key/value").asString())));
         List<KeyShare> shards = new ArrayList<>();
         for (JsonNode shard : vectors.get("shards")) {
             shards.add(KeyShare.of(
@@ -174,7 +174,7 @@ class SharesTest {
                     2,
                     shard.get("id").asInt(),
                     1,
-                    base64.decode(shard.get("privateShard").asText())));
+                    base64.decode(shard.get("privateShard").asString())));
         }
 
         assertThat(fit(shards)).isTrue();

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.storage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;

@@ -131,7 +131,7 @@ final class Readers {
         return name.startsWith("parseFrom")
                 || name.startsWith("generateCertificate")
                 || name.equals("<init>") && CONSTRUCTORS.contains(owner)
-                || OF_MAPPERS.contains(name) && owner.startsWith("com.fasterxml.jackson.")
+                || OF_MAPPERS.contains(name) && owner.startsWith("tools.jackson.")
                 || OF_FILES.contains(name) && owner.equals("java.nio.file.Files")
                 || owner.equals("io.raftkms.consensus.storage.SavedFile")
                 || name.equals("load") && owner.equals("java.util.Properties")

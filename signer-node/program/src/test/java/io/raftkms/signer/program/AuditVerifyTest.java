@@ -2,7 +2,7 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.raftkms.signer.home.audit.AuditAnchor;
 import io.raftkms.signer.home.audit.AuditHead;
 import io.raftkms.signer.home.audit.AuditLine;

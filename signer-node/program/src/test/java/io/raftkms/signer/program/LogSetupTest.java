@@ -8,8 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.config.LogFormat;
 import io.raftkms.signer.config.LogLevel;
 import io.raftkms.signer.config.LogSettings;
@@ -78,8 +78,8 @@ class LogSetupTest {
 
         JsonNode line = new ObjectMapper().readTree(encoder.encode(lines.list.get(0)));
 
-        assertThat(line.get("message").asText()).isEqualTo("RK-1701 the certificate is refused");
-        assertThat(line.get("level").asText()).isEqualTo("ERROR");
+        assertThat(line.get("message").asString()).isEqualTo("RK-1701 the certificate is refused");
+        assertThat(line.get("level").asString()).isEqualTo("ERROR");
     }
 
     @Test

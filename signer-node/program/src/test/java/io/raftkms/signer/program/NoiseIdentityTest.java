@@ -2,8 +2,8 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +54,8 @@ class NoiseIdentityTest {
                 .readTree(CommandRun.in(home, "config", "check", "--json", "raftkms.toml")
                         .out())
                 .get("noise");
-        assertThat(noise.get(0).get("peer_id").asText()).isEqualTo(PEER_ID);
-        assertThat(noise.get(0).get("line").asText()).isEqualTo(LINE);
+        assertThat(noise.get(0).get("peer_id").asString()).isEqualTo(PEER_ID);
+        assertThat(noise.get(0).get("line").asString()).isEqualTo(LINE);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -112,8 +112,8 @@ class ProgramTest {
                 .hasLineCount(1);
         assertThat(CommandRun.in(directory, "--version").out()).startsWith("raftkms ");
         String json = CommandRun.in(directory, "version", "--json").out();
-        assertThat(new ObjectMapper().readTree(json).get("version").asText()).isNotBlank();
-        assertThat(new ObjectMapper().readTree(json).get("java").asText())
+        assertThat(new ObjectMapper().readTree(json).get("version").asString()).isNotBlank();
+        assertThat(new ObjectMapper().readTree(json).get("java").asString())
                 .isEqualTo(Runtime.version().toString());
     }
 

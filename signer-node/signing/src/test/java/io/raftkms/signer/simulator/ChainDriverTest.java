@@ -2,8 +2,8 @@ package io.raftkms.signer.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -134,21 +134,21 @@ class ChainDriverTest {
                     .isTrue();
             assertThat(line.path("end").asLong())
                     .isGreaterThanOrEqualTo(line.path("begin").asLong());
-            assertThat(line.path("connection").asText()).matches("1@[0-9a-f]{40}");
+            assertThat(line.path("connection").asString()).matches("1@[0-9a-f]{40}");
         }
         JsonNode first = lines.get(0);
-        assertThat(first.path("kind").asText()).isEqualTo("proposal");
+        assertThat(first.path("kind").asString()).isEqualTo("proposal");
         assertThat(first.path("height").asLong()).isEqualTo(5);
         assertThat(first.path("step").asInt()).isEqualTo(1);
-        assertThat(first.path("validator").asText()).isEqualTo("node");
-        assertThat(first.path("chain_id").asText()).isEqualTo("test-chain");
+        assertThat(first.path("validator").asString()).isEqualTo("node");
+        assertThat(first.path("chain_id").asString()).isEqualTo("test-chain");
     }
 
     private static boolean is(JsonNode line, String event) {
-        return line.path("event").asText().equals(event);
+        return line.path("event").asString().equals(event);
     }
 
     private static byte[] hex(JsonNode line, String field) {
-        return HexFormat.of().parseHex(line.path(field).asText());
+        return HexFormat.of().parseHex(line.path(field).asString());
     }
 }

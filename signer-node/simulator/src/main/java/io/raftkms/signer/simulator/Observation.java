@@ -1,6 +1,6 @@
 package io.raftkms.signer.simulator;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;

@@ -1,6 +1,6 @@
 package io.raftkms.signer.simulator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -30,15 +30,15 @@ public record ObservationCheck(int signatures, List<String> violations) {
         int signatures = 0;
         for (String line : Files.readAllLines(file)) {
             JsonNode seen = Observation.JSON.readTree(line);
-            if (!seen.get("event").asText().equals("signature")) {
+            if (!seen.get("event").asString("").equals("signature")) {
                 continue;
             }
             verify(seen, violations);
-            if (List.of("extension", "raw").contains(seen.get("kind").asText())) {
+            if (List.of("extension", "raw").contains(seen.get("kind").asString(""))) {
                 continue;
             }
             signatures++;
-            String bytes = seen.get("sign_bytes").asText();
+            String bytes = seen.get("sign_bytes").asString("");
             String before = signed.putIfAbsent(position(seen), bytes);
             if (before != null && !before.equals(bytes)) {
                 violations.add("signed twice with different bytes: " + position(seen));
@@ -48,13 +48,13 @@ public record ObservationCheck(int signatures, List<String> violations) {
     }
 
     private static String position(JsonNode seen) {
-        return seen.get("public_key").asText() + " " + seen.get("chain_id").asText() + " "
-                + seen.get("height").asLong() + "/" + seen.get("round").asInt() + "/"
-                + seen.get("step").asInt();
+        return seen.get("public_key").asString("") + " " + seen.get("chain_id").asString("") + " "
+                + seen.get("height").asLong(0) + "/" + seen.get("round").asInt(0) + "/"
+                + seen.get("step").asInt(0);
     }
 
     private static void verify(JsonNode seen, List<String> violations) {
-        ConsensusPublicKey key = ConsensusPublicKey.ofHex(seen.get("public_key").asText());
+        ConsensusPublicKey key = ConsensusPublicKey.ofHex(seen.get("public_key").asString(""));
         if (!SignatureVerifier.of(key).verifies(signBytes(seen), bytes(seen, "signature"))) {
             violations.add("invalid signature: " + position(seen));
         }
@@ -63,7 +63,7 @@ public record ObservationCheck(int signatures, List<String> violations) {
     /** For raw bytes the file has the request, whose kind says which network makes the sign bytes. */
     private static ByteString signBytes(JsonNode seen) {
         ByteString bytes = bytes(seen, "sign_bytes");
-        if (!seen.get("kind").asText().equals("raw")) {
+        if (!seen.get("kind").asString("").equals("raw")) {
             return bytes;
         }
         return RequestCodec.celestia(new PrivvalRequest.RawBytes(bytes))
@@ -72,6 +72,6 @@ public record ObservationCheck(int signatures, List<String> violations) {
     }
 
     private static ByteString bytes(JsonNode seen, String field) {
-        return ByteString.copyFrom(HexFormat.of().parseHex(seen.get(field).asText()));
+        return ByteString.copyFrom(HexFormat.of().parseHex(seen.get(field).asString("")));
     }
 }

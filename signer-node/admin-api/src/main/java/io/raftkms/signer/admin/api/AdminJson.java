@@ -1,12 +1,12 @@
 package io.raftkms.signer.admin.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -24,31 +24,20 @@ public final class AdminJson {
     /** A chain takes about a hundred, and a cluster has at most 1,024 chains. Each token can take 100 bytes of the heap. */
     private static final int MAX_SAVED_TOKENS = 300_000;
 
-    private static final ObjectReader SAVED = MAPPER.reader()
-            .with(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
+    private static final ObjectReader SAVED = Json.lenientWithin(StreamReadConstraints.builder()
                             .maxTokenCount(MAX_SAVED_TOKENS)
-                            .build())
-                    .build());
+                            .build()).reader();
 
     private AdminJson() {}
 
     /** @throws IllegalStateException if the value cannot be written as JSON, which is a defect */
     public static byte[] bytes(Object value) {
-        return bytes(MAPPER.writer(), value);
+        return MAPPER.writeValueAsBytes(value);
     }
 
     /** As {@link #bytes}, without white space. */
     public static byte[] compact(Object value) {
-        return bytes(MAPPER.writer().without(SerializationFeature.INDENT_OUTPUT), value);
-    }
-
-    private static byte[] bytes(ObjectWriter writer, Object value) {
-        try {
-            return writer.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
-        }
+        return MAPPER.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsBytes(value);
     }
 
     /** As {@link #bytes}, as text. */
@@ -74,18 +63,14 @@ public final class AdminJson {
     /** The SHA-256 of {@link #bytes} in lower-case hex. The JSON itself is not kept in memory. */
     static String sha256(Object value) {
         MessageDigest digest = Sha256.digest();
-        try {
-            MAPPER.writeValue(new DigestOutputStream(OutputStream.nullOutputStream(), digest), value);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
-        }
+        MAPPER.writeValue(new DigestOutputStream(OutputStream.nullOutputStream(), digest), value);
         return HexFormat.of().formatHex(digest.digest());
     }
 
     private static <T> T read(ObjectReader reader, byte[] bytes, Class<T> type) {
         try {
             return reader.forType(type).readValue(bytes);
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             // The input may be a key file that was given by mistake, and --verbose prints every cause.
             throw new IllegalArgumentException("it is not the expected JSON");
         }

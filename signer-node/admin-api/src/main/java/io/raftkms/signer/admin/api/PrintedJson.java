@@ -1,12 +1,12 @@
 package io.raftkms.signer.admin.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.annotation.JsonSerialize;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
@@ -29,11 +29,7 @@ public final class PrintedJson {
 
     /** @throws IllegalStateException if the value cannot be written as JSON, which is a defect */
     public static String text(Object value) {
-        try {
-            return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
-        }
+        return MAPPER.writeValueAsString(value);
     }
 
     interface PrintedChain {
@@ -42,10 +38,9 @@ public final class PrintedJson {
         Boolean storedStop();
     }
 
-    static final class AppliedStop extends JsonSerializer<Boolean> {
+    static final class AppliedStop extends ValueSerializer<Boolean> {
         @Override
-        public void serialize(@Nullable Boolean stored, JsonGenerator out, SerializerProvider unused)
-                throws IOException {
+        public void serialize(@Nullable Boolean stored, JsonGenerator out, SerializationContext unused) {
             out.writeBoolean(ChainDefinition.stops(stored));
         }
     }

@@ -2,7 +2,7 @@ package io.raftkms.signer.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;

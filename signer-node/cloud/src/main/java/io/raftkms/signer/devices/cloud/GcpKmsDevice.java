@@ -1,8 +1,8 @@
 package io.raftkms.signer.devices.cloud;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.auth.oauth2.GoogleCredentials;
 import com.google.auth.oauth2.ServiceAccountCredentials;
 import com.google.protobuf.ByteString;
@@ -115,12 +115,12 @@ public final class GcpKmsDevice implements KeyDevice {
 
     private ConsensusPublicKey publicKey(JsonNode answer) throws KeyUnusableException {
         checkName(answer);
-        String pem = answer.path("pem").asText();
+        String pem = answer.path("pem").asString("");
         if (checksum(pem.getBytes(StandardCharsets.US_ASCII))
                 != answer.path("pemCrc32c").asLong(-1)) {
             throw damaged("public key");
         }
-        String algorithm = answer.path("algorithm").asText();
+        String algorithm = answer.path("algorithm").asString("");
         boolean ecdsa = type().onSecp256k1();
         String options = "--purpose asymmetric-signing --default-algorithm "
                 + (ecdsa ? "ec-sign-secp256k1-sha256 --protection-level hsm" : "ec-sign-ed25519");
@@ -197,8 +197,8 @@ public final class GcpKmsDevice implements KeyDevice {
     private byte[] signature(GcpService.Answer signed, String verified) throws KeyUnusableException {
         JsonNode answer = accepted(signed);
         checkName(answer);
-        byte[] signature = decoded(answer.path("signature").asText());
-        if (!answer.path(verified).asBoolean()
+        byte[] signature = decoded(answer.path("signature").asString(""));
+        if (!answer.path(verified).asBoolean(false)
                 || checksum(signature) != answer.path("signatureCrc32c").asLong(-1)) {
             throw damaged("signature");
         }
@@ -215,7 +215,7 @@ public final class GcpKmsDevice implements KeyDevice {
 
     /** Projects have a name and a number, and the answer may have the other one. */
     private void checkName(JsonNode answer) throws KeyUnusableException {
-        String name = answer.path("name").asText();
+        String name = answer.path("name").asString("");
         if (!name.endsWith(settings.key().substring(settings.key().indexOf(LOCATIONS)))) {
             throw service.fault("was requested, but the response is for a different key; check the endpoint");
         }

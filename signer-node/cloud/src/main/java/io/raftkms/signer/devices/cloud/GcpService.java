@@ -1,7 +1,8 @@
 package io.raftkms.signer.devices.cloud;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import com.google.auth.RequestMetadataCallback;
 import com.google.auth.oauth2.GoogleCredentials;
 import io.raftkms.consensus.DaemonThreads;
@@ -124,7 +125,7 @@ final class GcpService implements AutoCloseable {
     private static Answer parsed(HttpResponse<byte[]> response) {
         try {
             return new Answer(response.statusCode(), Json.LENIENT.readTree(response.body()));
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             return new Answer(response.statusCode(), MissingNode.getInstance());
         }
     }
@@ -143,15 +144,15 @@ final class GcpService implements AutoCloseable {
     static boolean isMessageFault(Answer answer) {
         return answer.status() == BAD_REQUEST
                 && "INVALID_ARGUMENT"
-                        .equals(answer.body().path("error").path("status").asText());
+                        .equals(answer.body().path("error").path("status").asString(""));
     }
 
     KeyUnusableException refused(Answer refusal) {
         int status = refusal.status();
         JsonNode answer = refusal.body();
-        String text = answer.path("error").path("message").asText("");
+        String text = answer.path("error").path("message").asString("");
         String said = text.isBlank() ? "" : ". Google says: " + PrintableText.quote(text, LONGEST_TEXT);
-        return fault(cause(status, answer.path("error").path("status").asText("")) + said);
+        return fault(cause(status, answer.path("error").path("status").asString("")) + said);
     }
 
     /** The resource name alternates between labels and values: projects/P/locations/L/keyRings/R/cryptoKeys/K/…/V. */

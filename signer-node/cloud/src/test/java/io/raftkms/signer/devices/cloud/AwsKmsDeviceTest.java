@@ -3,8 +3,8 @@ package io.raftkms.signer.devices.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
@@ -71,11 +71,11 @@ class AwsKmsDeviceTest {
 
         assertThat(key.asked).containsExactly(BYTES, BYTES);
         JsonNode asked = new ObjectMapper().readTree(aws.asked.get(1).body());
-        assertThat(asked.path("KeyId").asText())
+        assertThat(asked.path("KeyId").asString())
                 .as("the alias is resolved once, so it cannot lead to another key later")
                 .isEqualTo(ARN);
-        assertThat(asked.path("MessageType").asText()).isEqualTo("RAW");
-        assertThat(asked.path("SigningAlgorithm").asText()).isEqualTo("ED25519_SHA_512");
+        assertThat(asked.path("MessageType").asString()).isEqualTo("RAW");
+        assertThat(asked.path("SigningAlgorithm").asString()).isEqualTo("ED25519_SHA_512");
     }
 
     @ParameterizedTest
@@ -94,8 +94,8 @@ class AwsKmsDeviceTest {
         }
 
         JsonNode asked = new ObjectMapper().readTree(aws.asked.get(1).body());
-        assertThat(asked.path("MessageType").asText()).isEqualTo("DIGEST");
-        assertThat(asked.path("SigningAlgorithm").asText()).isEqualTo("ECDSA_SHA_256");
+        assertThat(asked.path("MessageType").asString()).isEqualTo("DIGEST");
+        assertThat(asked.path("SigningAlgorithm").asString()).isEqualTo("ECDSA_SHA_256");
     }
 
     @ParameterizedTest

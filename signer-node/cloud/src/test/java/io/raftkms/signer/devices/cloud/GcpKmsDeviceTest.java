@@ -3,8 +3,8 @@ package io.raftkms.signer.devices.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
@@ -115,7 +115,7 @@ class GcpKmsDeviceTest {
                 .containsExactly("/token", "/v1/" + NAME + "/publicKey", sign(), sign());
         assertThat(google.asked.get(2).header("Authorization")).isEqualTo("Bearer " + TOKEN);
         JsonNode asked = new ObjectMapper().readTree(google.asked.get(2).body());
-        assertThat(asked.path("data").asText()).isEqualTo(base64(BYTES));
+        assertThat(asked.path("data").asString()).isEqualTo(base64(BYTES));
         assertThat(asked.path("dataCrc32c").asLong()).isEqualTo(checksum(BYTES));
     }
 

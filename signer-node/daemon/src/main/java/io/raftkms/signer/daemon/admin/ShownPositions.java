@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.admin;
 
+import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
@@ -194,7 +195,7 @@ public final class ShownPositions implements RouteGroup, PeerService<OfKey, OfKe
                 DurableFiles.replace(file, Json.LENIENT.writeValueAsBytes(all));
             }
             return highest;
-        } catch (IOException _) {
+        } catch (IOException | JacksonException _) {
             throw new CommandException(
                     MessageCode.FILE_UNREADABLE,
                     file + " cannot be read or written, and it records how far other signers have signed",

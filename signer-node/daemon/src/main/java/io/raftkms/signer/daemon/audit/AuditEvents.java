@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.ledger.Answer;

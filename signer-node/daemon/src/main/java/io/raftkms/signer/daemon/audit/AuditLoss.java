@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ProblemKind;
@@ -26,11 +26,11 @@ record AuditLoss(Instant time, boolean certain, long lines) {
     /** Empty for any other line. */
     static Optional<AuditLoss> of(Instant time, String kind, ObjectNode fields) {
         if (AuditLine.recordsRemoval(kind, fields)) {
-            return Optional.of(new AuditLoss(time, true, fields.path("events").asLong()));
+            return Optional.of(new AuditLoss(time, true, fields.path("events").asLong(0)));
         }
         boolean unchecked = kind.equals("opened")
                 && fields.has("anchor")
-                && !fields.path("anchor").asText().equals(AuditAnchor.EMPTY);
+                && !fields.path("anchor").asString("").equals(AuditAnchor.EMPTY);
         return unchecked ? Optional.of(new AuditLoss(time, false, 0)) : Optional.empty();
     }
 

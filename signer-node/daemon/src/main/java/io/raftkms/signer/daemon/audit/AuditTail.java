@@ -146,7 +146,7 @@ public record AuditTail(
                 loss = AuditLoss.of(line.time(), line.kind(), line.fields()).or(() -> loss);
                 // Earlier releases delete old files without writing the size.
                 if (line.fields().has(AuditWriter.OLDER_BYTES) || line.kind().equals("retired")) {
-                    olderBytes = line.fields().path(AuditWriter.OLDER_BYTES).asLong();
+                    olderBytes = line.fields().path(AuditWriter.OLDER_BYTES).asLong(0);
                 }
             } catch (AuditFormatException e) {
                 note(raw, String.valueOf(e.getMessage()));

@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.daemon.audit.AuditLog.AuditOwner;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -68,8 +69,8 @@ public final class TmkmsWatch {
         this.chains = chains;
         this.keys = keys;
         try {
-            Json.LENIENT.readTree(record.toFile()).forEachEntry((file, at) -> seen.put(file, at.asText()));
-        } catch (IOException _) {
+            Json.LENIENT.readTree(record.toFile()).forEachEntry((file, at) -> seen.put(file, at.asString("")));
+        } catch (JacksonException _) {
             // The first check notes the present positions.
         }
         this.stored = Map.copyOf(seen);

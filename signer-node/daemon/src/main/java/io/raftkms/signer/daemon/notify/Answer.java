@@ -1,9 +1,10 @@
 package io.raftkms.signer.daemon.notify;
 
+import tools.jackson.core.JacksonException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
@@ -48,7 +49,7 @@ record Answer(int status, HttpHeaders headers, String text) {
     JsonNode json() {
         try {
             return Json.LENIENT.readTree(text);
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             return MissingNode.getInstance();
         }
     }

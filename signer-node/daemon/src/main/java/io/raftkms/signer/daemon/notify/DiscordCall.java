@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.net.URI;
@@ -64,7 +64,7 @@ record DiscordCall(NotifyTarget.Discord target, Notice notice) implements Servic
 
     @Override
     public Optional<Duration> retryAfter(Answer answer) {
-        return Answer.seconds(answer.json().path("retry_after").asText());
+        return Answer.seconds(answer.json().path("retry_after").asString(""));
     }
 
     @Override

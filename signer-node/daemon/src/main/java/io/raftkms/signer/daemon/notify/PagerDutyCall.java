@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;

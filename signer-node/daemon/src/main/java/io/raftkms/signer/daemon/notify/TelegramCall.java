@@ -1,6 +1,6 @@
 package io.raftkms.signer.daemon.notify;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.net.URI;
@@ -41,7 +41,7 @@ record TelegramCall(NotifyTarget.Telegram target, Notice notice) implements Serv
 
     @Override
     public boolean isAccepted(Answer answer) {
-        return answer.json().path("ok").booleanValue();
+        return answer.json().path("ok").booleanValue(false);
     }
 
     @Override
@@ -52,12 +52,12 @@ record TelegramCall(NotifyTarget.Telegram target, Notice notice) implements Serv
 
     @Override
     public Optional<Duration> retryAfter(Answer answer) {
-        return Answer.seconds(answer.json().at("/parameters/retry_after").asText());
+        return Answer.seconds(answer.json().at("/parameters/retry_after").asString(""));
     }
 
     @Override
     public String refusal(Answer answer) {
-        long supergroup = answer.json().at("/parameters/migrate_to_chat_id").longValue();
+        long supergroup = answer.json().at("/parameters/migrate_to_chat_id").longValue(0);
         if (supergroup < 0) {
             return "the group has become a supergroup; set chat_id = " + supergroup;
         }

@@ -2,7 +2,7 @@ package io.raftkms.signer.daemon.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.config.NotifyTarget;

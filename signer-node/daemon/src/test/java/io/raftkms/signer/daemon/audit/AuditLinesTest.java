@@ -2,7 +2,7 @@ package io.raftkms.signer.daemon.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Answer;
@@ -85,14 +85,14 @@ class AuditLinesTest {
         log.signed(LINK, KEY, request(Step.PRECOMMIT, 5, 'A'), signature, TOOK);
 
         assertThat(lines("release")).singleElement().satisfies(line -> {
-            assertThat(line.path("chain").asText()).isEqualTo("chain-1");
-            assertThat(line.path("key").asText()).isEqualTo(KEY_TEXT);
-            assertThat(line.path("validator").asText()).isEqualTo(NODE);
+            assertThat(line.path("chain").asString()).isEqualTo("chain-1");
+            assertThat(line.path("key").asString()).isEqualTo(KEY_TEXT);
+            assertThat(line.path("validator").asString()).isEqualTo(NODE);
             assertThat(position(line)).isEqualTo("5/0/precommit");
-            assertThat(line.path("block").asText()).isEqualTo("41".repeat(32));
-            assertThat(line.path("signed_time").asText()).isEqualTo("2026-11-22T10:59:59Z");
-            assertThat(line.path("signature").asText()).isEqualTo("5152");
-            assertThat(line.path("extension_signature").asText()).isEqualTo("61");
+            assertThat(line.path("block").asString()).isEqualTo("41".repeat(32));
+            assertThat(line.path("signed_time").asString()).isEqualTo("2026-11-22T10:59:59Z");
+            assertThat(line.path("signature").asString()).isEqualTo("5152");
+            assertThat(line.path("extension_signature").asString()).isEqualTo("61");
             assertThat(line.path("ms").asLong()).isEqualTo(7);
         });
     }
@@ -115,11 +115,11 @@ class AuditLinesTest {
         log.answered(KEY, NODE, prevote(5, 'A'), decided(ledger, prevote(5, 'A')), ledger);
 
         assertThat(lines("local")).singleElement().satisfies(line -> {
-            assertThat(line.path("key").asText()).isEqualTo(KEY_TEXT);
-            assertThat(line.path("validator").asText()).isEqualTo(NODE);
+            assertThat(line.path("key").asString()).isEqualTo(KEY_TEXT);
+            assertThat(line.path("validator").asString()).isEqualTo(NODE);
             assertThat(position(line)).isEqualTo("5/0/prevote");
-            assertThat(line.path("decision").asText()).isEqualTo("reuse");
-            assertThat(line.path("block").asText()).isEqualTo("41".repeat(32));
+            assertThat(line.path("decision").asString()).isEqualTo("reuse");
+            assertThat(line.path("block").asString()).isEqualTo("41".repeat(32));
         });
         assertThat(lines("conflict")).isEmpty();
         assertThat(log.alarms().conflicts()).isZero();
@@ -132,16 +132,16 @@ class AuditLinesTest {
         log.answered(KEY, NODE, prevote(5, 'B'), decided(ledger, prevote(5, 'B')), ledger);
 
         assertThat(lines("local")).singleElement().satisfies(line -> {
-            assertThat(line.path("decision").asText()).isEqualTo("refuse");
-            assertThat(line.path("reason").asText()).isEqualTo("conflict");
-            assertThat(line.path("last").asText()).isEqualTo("5/0/prevote");
+            assertThat(line.path("decision").asString()).isEqualTo("refuse");
+            assertThat(line.path("reason").asString()).isEqualTo("conflict");
+            assertThat(line.path("last").asString()).isEqualTo("5/0/prevote");
         });
         assertThat(lines("conflict")).singleElement().satisfies(line -> {
-            assertThat(line.path("validator").asText()).isEqualTo(NODE);
+            assertThat(line.path("validator").asString()).isEqualTo(NODE);
             assertThat(line.has("index")).isFalse();
-            assertThat(line.at("/asked/sign_bytes").asText())
+            assertThat(line.at("/asked/sign_bytes").asString())
                     .isEqualTo(AuditEvents.hex(prevote(5, 'B').signBytes()));
-            assertThat(line.at("/reserved/sign_bytes").asText())
+            assertThat(line.at("/reserved/sign_bytes").asString())
                     .isEqualTo(AuditEvents.hex(prevote(5, 'A').signBytes()));
         });
         assertThat(log.alarms().conflicts()).isEqualTo(1);
@@ -159,7 +159,7 @@ class AuditLinesTest {
 
         assertThat(lines("local")).hasSize(3);
         assertThat(lines("conflict"))
-                .map(line -> line.at("/asked/sign_bytes").asText())
+                .map(line -> line.at("/asked/sign_bytes").asString())
                 .containsExactly(
                         AuditEvents.hex(proposal('B', 2).signBytes()),
                         AuditEvents.hex(proposal('A', 3).signBytes()));
@@ -186,15 +186,15 @@ class AuditLinesTest {
 
         List<JsonNode> lines = lines("answer");
         assertThat(lines)
-                .extracting(line -> line.path("outcome").asText() + ": "
-                        + line.path("detail").asText())
+                .extracting(line -> line.path("outcome").asString() + ": "
+                        + line.path("detail").asString())
                 .containsExactly(
                         "refused: " + ReasonCode.CONFLICT.because().sentence(),
                         "silent: no leader is heard",
                         "dropped: ");
         assertThat(lines)
-                .allMatch(line -> line.path("chain").asText().equals("chain-1")
-                        && line.path("validator").asText().equals(NODE)
+                .allMatch(line -> line.path("chain").asString().equals("chain-1")
+                        && line.path("validator").asString().equals(NODE)
                         && position(line).equals("5/0/prevote")
                         && line.path("ms").asLong() == 7);
     }
@@ -211,7 +211,7 @@ class AuditLinesTest {
 
         assertThat(lines("local"))
                 .allMatch(line -> line.has("sha256"))
-                .extracting(line -> line.path("raw_bytes").asText())
+                .extracting(line -> line.path("raw_bytes").asString())
                 .containsExactly(AuditEvents.hex(checkpoint), "");
     }
 
@@ -227,13 +227,13 @@ class AuditLinesTest {
 
         List<JsonNode> local = lines("local");
         assertThat(local)
-                .extracting(line -> line.path("decision").asText() + ":"
-                        + line.path("reason").asText())
+                .extracting(line -> line.path("decision").asString() + ":"
+                        + line.path("reason").asString())
                 .containsExactly(
                         "sign:",
                         "refuse:" + ReasonCode.SEALED.because("chain-1").sentence());
         assertThat(lines("release")).singleElement().satisfies(line -> {
-            assertThat(line.path("signature").asText()).isEqualTo("5152");
+            assertThat(line.path("signature").asString()).isEqualTo("5152");
             assertThat(line.has("signed_time")).isFalse();
         });
         assertThat(lines("answer")).hasSize(1);
@@ -243,11 +243,11 @@ class AuditLinesTest {
                         lines("release").get(0),
                         lines("answer").get(0)))
                 .allSatisfy(line -> {
-                    assertThat(line.path("chain").asText()).isEqualTo("chain-1");
-                    assertThat(line.path("validator").asText()).isEqualTo(NODE);
-                    assertThat(line.path("unique_id").asText()).isEqualTo("compactBlock");
+                    assertThat(line.path("chain").asString()).isEqualTo("chain-1");
+                    assertThat(line.path("validator").asString()).isEqualTo(NODE);
+                    assertThat(line.path("unique_id").asString()).isEqualTo("compactBlock");
                     assertThat(line.path("bytes").asInt()).isEqualTo(3);
-                    assertThat(line.path("sha256").asText())
+                    assertThat(line.path("sha256").asString())
                             .isEqualTo("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
                 });
         assertThat(AuditVerification.of(settings.directory(), List.of()).intact())
@@ -259,8 +259,8 @@ class AuditLinesTest {
         log.forwarded(new MemberId("b", "0b0b0b0b0b0b0b0b"), "/v1/pause");
 
         assertThat(lines("forwarded")).singleElement().satisfies(line -> {
-            assertThat(line.path("from").asText()).isEqualTo("b");
-            assertThat(line.path("command").asText()).isEqualTo("/v1/pause");
+            assertThat(line.path("from").asString()).isEqualTo("b");
+            assertThat(line.path("command").asString()).isEqualTo("/v1/pause");
         });
     }
 
@@ -297,8 +297,8 @@ class AuditLinesTest {
     }
 
     private static String position(JsonNode line) {
-        return line.path("height").asText() + "/" + line.path("round").asText() + "/"
-                + line.path("step").asText();
+        return line.path("height").asString() + "/" + line.path("round").asString() + "/"
+                + line.path("step").asString();
     }
 
     /** Closes the log, which writes everything that was recorded, and returns the lines of a kind. */

@@ -298,7 +298,7 @@ class AuditLossTest {
         AuditReader.read(settings().directory(), lines::add);
         return lines.stream()
                 .filter(line -> line.fields().has(field))
-                .map(line -> line.fields().path(field).asText())
+                .map(line -> line.fields().path(field).asString())
                 .toList();
     }
 }

@@ -25,8 +25,8 @@ class ConflictTest {
         Conflict conflict = conflict(proposal('A', -1, NOON.plusMillis(5)), Optional.of(proposal('A', -1, NOON)));
 
         assertThat(conflict.sentence()).contains("reserved): time 2026-11-22T12:00:00.005Z / 2026-11-22T12:00:00Z.");
-        assertThat(conflict.fields().at("/asked/time").asText()).isEqualTo("2026-11-22T12:00:00.005Z");
-        assertThat(conflict.fields().at("/reserved/time").asText()).isEqualTo("2026-11-22T12:00:00Z");
+        assertThat(conflict.fields().at("/asked/time").asString()).isEqualTo("2026-11-22T12:00:00.005Z");
+        assertThat(conflict.fields().at("/reserved/time").asString()).isEqualTo("2026-11-22T12:00:00Z");
     }
 
     @Test

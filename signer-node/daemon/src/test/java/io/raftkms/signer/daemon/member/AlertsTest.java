@@ -369,7 +369,7 @@ class AlertsTest {
 
         String query = Json.LENIENT
                 .readTree(Project.root().resolve("deploy/grafana/raftkms.json").toFile())
-                .findValuesAsText("expr")
+                .findValuesAsString("expr")
                 .stream()
                 .filter(expression -> expression.contains("in_time"))
                 .findFirst()

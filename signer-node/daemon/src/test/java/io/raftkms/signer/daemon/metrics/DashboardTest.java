@@ -2,7 +2,7 @@ package io.raftkms.signer.daemon.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.Project;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -31,7 +31,7 @@ class DashboardTest {
 
     @Test
     void everyMetricOfACriticalAlertHasAPanel() throws IOException {
-        List<String> shown = metrics(String.join("\n", panels.findValuesAsText("expr")));
+        List<String> shown = metrics(String.join("\n", panels.findValuesAsString("expr")));
         String rules = Files.readString(Project.root().resolve("deploy/prometheus/raftkms.rules.yml"));
         List<String> critical = Stream.of(rules.replaceAll("(?m)^ *#.*$", "").split("- (?=alert:|record:)"))
                 .filter(rule -> rule.contains("severity: critical"))
@@ -57,7 +57,7 @@ class DashboardTest {
             for (int y = top; y < top + place.path("h").asInt(); y++) {
                 for (int x = left; x < left + place.path("w").asInt(); x++) {
                     assertThat(x < 24 && cells.add(24 * y + x))
-                            .as(panel.path("title").asText())
+                            .as(panel.path("title").asString())
                             .isTrue();
                 }
             }
@@ -70,32 +70,32 @@ class DashboardTest {
     @Test
     void everyStatPanelWarnsWithoutData() {
         assertThat(panels)
-                .filteredOn(panel -> panel.path("type").asText().equals("stat"))
+                .filteredOn(panel -> panel.path("type").asString().equals("stat"))
                 .isNotEmpty()
                 .allSatisfy(panel -> {
-                    String title = panel.path("title").asText();
+                    String title = panel.path("title").asString();
                     assertThat(mappings(panel, "special"))
                             .as(title)
                             .filteredOn(
-                                    mapping -> mapping.path("match").asText().equals("null+nan"))
-                            .extracting(mapping -> mapping.at("/result/color").asText())
+                                    mapping -> mapping.path("match").asString().equals("null+nan"))
+                            .extracting(mapping -> mapping.at("/result/color").asString())
                             .singleElement()
                             .isIn("red", "orange");
-                    assertThat(panel.at("/fieldConfig/defaults/noValue").asText())
+                    assertThat(panel.at("/fieldConfig/defaults/noValue").asString())
                             .as(title)
                             .isNotBlank();
                     // The other modes hide the color or the text.
-                    assertThat(panel.at("/options/colorMode").asText())
+                    assertThat(panel.at("/options/colorMode").asString())
                             .as(title)
                             .isIn("background", "value");
-                    assertThat(panel.at("/options/textMode").asText()).as(title).isIn("value", "value_and_name");
+                    assertThat(panel.at("/options/textMode").asString()).as(title).isIn("value", "value_and_name");
                 });
     }
 
     /** Members have no links of their own if relays serve all nodes. */
     @Test
     void linksPanelShowsTheLinksOfMembersAndRelays() {
-        assertThat(metrics(String.join("\n", panel("Links").findValuesAsText("expr"))))
+        assertThat(metrics(String.join("\n", panel("Links").findValuesAsString("expr"))))
                 .contains(MetricFamily.LINKS_BY_STATE.metricName(), MetricFamily.RELAY_LINKS_BY_STATE.metricName());
     }
 
@@ -115,13 +115,13 @@ class DashboardTest {
                                     ofAdmittedRelay.minus(century).toSeconds());
                     // Grafana 11.1 reads an upper bound of null as 0.
                     assertThat(range.path("to").asLong()).isGreaterThan(ofAdmittedRelay.toSeconds());
-                    assertThat(range.at("/result/text").asText()).isNotBlank();
+                    assertThat(range.at("/result/text").asString()).isNotBlank();
                 });
     }
 
     private JsonNode panel(String title) {
         return panels.valueStream()
-                .filter(panel -> panel.path("title").asText().equals(title))
+                .filter(panel -> panel.path("title").asString().equals(title))
                 .findFirst()
                 .orElseThrow();
     }
@@ -130,7 +130,7 @@ class DashboardTest {
     private static List<JsonNode> mappings(JsonNode panel, String type) {
         return panel.at("/fieldConfig/defaults/mappings")
                 .valueStream()
-                .filter(mapping -> mapping.path("type").asText().equals(type))
+                .filter(mapping -> mapping.path("type").asString().equals(type))
                 .map(mapping -> mapping.path("options"))
                 .toList();
     }

@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -209,8 +209,8 @@ class CourierWireTest {
 
     @Test
     void pagerDutyGetsTheSeverityOfTheIncident() throws Exception {
-        assertThat(sent(pagerDuty(), OPENED).at("/payload/severity").asText()).isEqualTo("critical");
-        assertThat(sent(pagerDuty(), WARNING).at("/payload/severity").asText()).isEqualTo("warning");
+        assertThat(sent(pagerDuty(), OPENED).at("/payload/severity").asString()).isEqualTo("critical");
+        assertThat(sent(pagerDuty(), WARNING).at("/payload/severity").asString()).isEqualTo("warning");
     }
 
     @Test
@@ -231,9 +231,9 @@ class CourierWireTest {
         assertThat(opened.get("fingerprint"))
                 .isEqualTo(resolved.get("fingerprint"))
                 .isNotEqualTo(other.get("fingerprint"));
-        assertThat(other.at("/labels/severity").asText()).isEqualTo("warning");
-        assertThat(resolved.at("/annotations/chains").asText()).isEqualTo("cosmoshub-4, osmosis-1");
-        assertThat(resolved.get("endsAt").asText()).isEqualTo("2027-01-09T03:01:30Z");
+        assertThat(other.at("/labels/severity").asString()).isEqualTo("warning");
+        assertThat(resolved.at("/annotations/chains").asString()).isEqualTo("cosmoshub-4, osmosis-1");
+        assertThat(resolved.get("endsAt").asString()).isEqualTo("2027-01-09T03:01:30Z");
         assertThat(head).doesNotContainIgnoringCase("Authorization");
     }
 

@@ -2,8 +2,8 @@ package io.raftkms.signer.daemon.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -332,14 +332,14 @@ public final class StandInServices implements AutoCloseable {
     }
 
     private static String telegram(JsonNode message) throws Violation {
-        require(message.path("chat_id").asText().equals(CHAT), "chat not found");
+        require(message.path("chat_id").asString().equals(CHAT), "chat not found");
         String text = text(message, "/text", 4096);
         require(!message.has("parse_mode"), "the text is parsed as markup");
         require(message.at("/link_preview_options/is_disabled").booleanValue(), "a link gets a preview");
         JsonNode entity = message.at("/entities/0");
         require(
                 message.path("entities").size() == 1
-                        && entity.path("type").asText().equals("pre")
+                        && entity.path("type").asString().equals("pre")
                         && entity.path("offset").asInt(-1) == 0
                         && entity.path("length").intValue() == text.length(),
                 "text outside of a pre entity can become a mention, a command or a link");
@@ -370,11 +370,11 @@ public final class StandInServices implements AutoCloseable {
         require(!message.path("blocks").isEmpty() && message.path("blocks").size() <= 50, "not 1 to 50 blocks");
         List<String> lines = new ArrayList<>();
         for (JsonNode block : message.path("blocks")) {
-            require(block.path("type").asText().equals("rich_text"), "a block may be parsed as markup");
+            require(block.path("type").asString().equals("rich_text"), "a block may be parsed as markup");
             for (JsonNode part : block.path("elements")) {
-                require(part.path("type").asText().matches("rich_text_(section|preformatted)"), "invalid_blocks");
+                require(part.path("type").asString().matches("rich_text_(section|preformatted)"), "invalid_blocks");
                 for (JsonNode element : part.path("elements")) {
-                    require(element.path("type").asText().equals("text"), "an element is a mention or a link");
+                    require(element.path("type").asString().equals("text"), "an element is a mention or a link");
                     lines.add(text(element, "/text", 3000));
                 }
             }
@@ -383,16 +383,16 @@ public final class StandInServices implements AutoCloseable {
     }
 
     private Received pagerDuty(JsonNode event) throws Violation {
-        require(event.path("routing_key").asText().equals(ROUTING_KEY), "unknown token");
-        String action = event.path("event_action").asText();
+        require(event.path("routing_key").asString().equals(ROUTING_KEY), "unknown token");
+        String action = event.path("event_action").asString();
         require(Set.of("trigger", "resolve").contains(action), "wrong event_action");
         String summary = text(event, "/payload/summary", 1024);
         require(summary.getBytes(UTF_8).length <= 1024, "the summary has more than 1024 bytes");
         text(event, "/payload/source", Integer.MAX_VALUE);
-        require(event.at("/payload/severity").asText().matches("critical|error|warning|info"), "wrong severity");
+        require(event.at("/payload/severity").asString().matches("critical|error|warning|info"), "wrong severity");
         time(event, "/payload/timestamp");
         String text =
-                summary + "\n" + event.at("/payload/custom_details/description").asText();
+                summary + "\n" + event.at("/payload/custom_details/description").asString();
         return new Received(clock.instant(), action.equals("resolve"), text(event, "/dedup_key", 255), text.strip());
     }
 
@@ -400,32 +400,32 @@ public final class StandInServices implements AutoCloseable {
         if (!("Bearer " + BEARER_TOKEN).equals(authorization)) {
             throw new Violation(401, "unknown token");
         }
-        require("4".equals(group.path("version").textValue()), "wrong version");
+        require("4".equals(group.path("version").stringValue(null)), "wrong version");
         require(group.path("truncatedAlerts").isInt() && group.path("alerts").size() == 1, "not one alert");
         for (String field : List.of("/groupKey", "/receiver", "/externalURL", "/alerts/0/generatorURL")) {
-            require(group.at(field).isTextual(), field + " is not text");
+            require(group.at(field).isString(), field + " is not text");
         }
         for (String field : List.of(
                 "/groupLabels", "/commonLabels", "/commonAnnotations", "/alerts/0/labels", "/alerts/0/annotations")) {
             require(
-                    group.at(field).isObject() && group.at(field).valueStream().allMatch(JsonNode::isTextual),
+                    group.at(field).isObject() && group.at(field).valueStream().allMatch(JsonNode::isString),
                     field + " is not an object of texts");
         }
         JsonNode alert = group.at("/alerts/0");
-        String status = group.path("status").asText();
+        String status = group.path("status").asString();
         require(
                 status.matches("firing|resolved")
-                        && alert.path("status").asText().equals(status),
+                        && alert.path("status").asString().equals(status),
                 "wrong status");
         boolean resolved = status.equals("resolved");
         require(time(alert, "/endsAt").isBefore(time(alert, "/startsAt")) != resolved, "endsAt contradicts the status");
         text(alert, "/labels/alertname", Integer.MAX_VALUE);
-        require(alert.path("fingerprint").asText().matches("[0-9a-f]{16}"), "wrong fingerprint");
+        require(alert.path("fingerprint").asString().matches("[0-9a-f]{16}"), "wrong fingerprint");
         String incident = text(alert, "/labels/incident", Integer.MAX_VALUE);
         String identity = group.path("groupKey") + " " + alert.path("labels") + " " + alert.path("fingerprint");
         require(identityOfIncident.computeIfAbsent(incident, _ -> identity).equals(identity), "the labels changed");
         String text = text(alert, "/annotations/summary", Integer.MAX_VALUE) + "\n"
-                + alert.at("/annotations/description").asText();
+                + alert.at("/annotations/description").asString();
         return new Received(clock.instant(), resolved, incident, text.strip());
     }
 
@@ -440,15 +440,15 @@ public final class StandInServices implements AutoCloseable {
     /** A required text. Its length is in UTF-16 units, which is the stricter reading of "characters". */
     private static String text(JsonNode parent, String field, int limit) throws Violation {
         JsonNode text = parent.at(field);
-        require(text.isTextual() && !text.asText().isBlank(), field + " is missing");
-        require(text.asText().length() <= limit, field + " is longer than " + limit);
-        require(UTF_8.newEncoder().canEncode(text.asText()), field + " has half of a surrogate pair");
-        return text.asText();
+        require(text.isString() && !text.asString().isBlank(), field + " is missing");
+        require(text.asString().length() <= limit, field + " is longer than " + limit);
+        require(UTF_8.newEncoder().canEncode(text.asString()), field + " has half of a surrogate pair");
+        return text.asString();
     }
 
     private static Instant time(JsonNode parent, String field) throws Violation {
         try {
-            return OffsetDateTime.parse(parent.at(field).asText()).toInstant();
+            return OffsetDateTime.parse(parent.at(field).asString()).toInstant();
         } catch (DateTimeParseException _) {
             throw new Violation(400, field + " is not a time");
         }

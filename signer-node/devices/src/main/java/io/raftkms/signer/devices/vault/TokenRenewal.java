@@ -1,6 +1,6 @@
 package io.raftkms.signer.devices.vault;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.protocol.files.Passphrase;
@@ -135,7 +135,7 @@ final class TokenRenewal {
         }
         long now = nanoTime.getAsLong();
         Duration left = Duration.ofSeconds(
-                answer.body().path("auth").path("lease_duration").asLong());
+                answer.body().path("auth").path("lease_duration").asLong(0));
         // At its largest age, a token is "renewed" without effect.
         boolean moved = left.compareTo(old.leftAt(now).plus(EXACTNESS)) > 0;
         return old.after(moved, left, now);
@@ -149,7 +149,7 @@ final class TokenRenewal {
         if (!answer.isOk()) {
             throw server.refused("auth/token/lookup-self", answer);
         }
-        if (answer.data().path("num_uses").asLong() > 0) {
+        if (answer.data().path("num_uses").asLong(0) > 0) {
             throw new KeyUnusableException(
                     "the token for " + server + " in " + file + " has a use limit: create a token without a use limit");
         }
@@ -240,10 +240,10 @@ final class TokenRenewal {
         /** What the server says in {@code auth/token/lookup-self}. */
         static VaultToken parse(String text, JsonNode data, long now) {
             boolean ends = data.hasNonNull("expire_time");
-            Duration left = Duration.ofSeconds(ends ? data.path("ttl").asLong() : 0);
+            Duration left = Duration.ofSeconds(ends ? data.path("ttl").asLong(0) : 0);
             Duration whole = Duration.ofSeconds(
-                    ends ? Math.max(1, data.path("creation_ttl").asLong()) : 0);
-            return new VaultToken(text, true, data.path("renewable").asBoolean(), false, whole, left, now);
+                    ends ? Math.max(1, data.path("creation_ttl").asLong(0)) : 0);
+            return new VaultToken(text, true, data.path("renewable").asBoolean(false), false, whole, left, now);
         }
 
         static VaultToken unknown(String text, long now) {

@@ -1,6 +1,6 @@
 package io.raftkms.signer.devices.vault;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -117,30 +117,30 @@ public final class VaultDevice implements KeyDevice {
 
         /** The public key, if this version can sign for a validator. */
         ConsensusPublicKey publicKey(JsonNode key) throws KeyUnusableException {
-            String type = key.path("type").asText();
+            String type = key.path("type").asString("");
             if (!type.equals(TYPE)) {
                 throw wrong("has type " + PrintableText.quote(type)
                         + ": raftkms supports only keys with type=ed25519 in Vault");
             }
-            if (key.path("derived").asBoolean()) {
+            if (key.path("derived").asBoolean(false)) {
                 throw wrong("is derived, so it has a different public key for each context: create a key with"
                         + " derived=false");
             }
-            if (key.path("soft_deleted").asBoolean()) {
+            if (key.path("soft_deleted").asBoolean(false)) {
                 throw wrong("is deleted, but can be restored");
             }
             JsonNode found = key.path("keys").path(Integer.toString(version));
             if (found.isMissingNode()) {
                 throw missing(key);
             }
-            int lowest = key.path("min_encryption_version").asInt();
+            int lowest = key.path("min_encryption_version").asInt(0);
             if (version < lowest) {
                 throw wrong("cannot sign, because Vault allows only version " + lowest
                         + " and later: set min_encryption_version to " + version);
             }
             try {
                 byte[] bytes =
-                        Base64.getDecoder().decode(found.path("public_key").asText());
+                        Base64.getDecoder().decode(found.path("public_key").asString(""));
                 return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(bytes));
             } catch (IllegalArgumentException _) {
                 throw wrong("has no Ed25519 public key");
@@ -148,16 +148,16 @@ public final class VaultDevice implements KeyDevice {
         }
 
         private KeyUnusableException missing(JsonNode key) {
-            int lowest = key.path("min_decryption_version").asInt();
+            int lowest = key.path("min_decryption_version").asInt(0);
             return version < lowest
                     ? wrong("is archived: lower min_decryption_version from " + lowest + " to " + version)
                     : wrong("does not exist: the latest is version "
-                            + key.path("latest_version").asInt() + ". Correct key_version in [[providers.vault]]");
+                            + key.path("latest_version").asInt(0) + ". Correct key_version in [[providers.vault]]");
         }
 
         /** The signature in an answer, if this version made it. */
         ByteString signature(JsonNode answer) throws KeyUnusableException {
-            String text = answer.path("signature").asText();
+            String text = answer.path("signature").asString("");
             String prefix = "vault:v" + version + ":";
             if (!text.startsWith(prefix)) {
                 throw wrong("was requested, but the response is not a signature from that version: "

@@ -1,7 +1,8 @@
 package io.raftkms.signer.devices.vault;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
@@ -311,7 +312,7 @@ final class VaultServer implements AutoCloseable {
             if (seal.isOk() && !seal.body().path("initialized").asBoolean(true)) {
                 return new KeyUnusableException(this + " is not initialized: initialize it with `operator init`");
             }
-            if (seal.isOk() && seal.body().path("sealed").asBoolean()) {
+            if (seal.isOk() && seal.body().path("sealed").asBoolean(false)) {
                 return new KeyUnusableException(
                         this + " is sealed, for example after a restart: unseal it with `operator unseal`");
             }
@@ -351,7 +352,7 @@ final class VaultServer implements AutoCloseable {
             JsonNode body;
             try {
                 body = Json.LENIENT.readTree(bytes);
-            } catch (IOException _) {
+            } catch (JacksonException _) {
                 // Its message may quote the answer, which may have the token.
                 body = MissingNode.getInstance();
             }
@@ -360,7 +361,7 @@ final class VaultServer implements AutoCloseable {
 
         private static String reason(JsonNode body, byte[] bytes, String token) {
             List<String> errors = new ArrayList<>();
-            body.path("errors").forEach(error -> errors.add(error.asText()));
+            body.path("errors").forEach(error -> errors.add(error.asString("")));
             String text = body.isMissingNode() ? new String(bytes, StandardCharsets.UTF_8) : String.join("; ", errors);
             String shown = (token.isEmpty() ? text : text.replace(token, "(the token)"))
                     .replaceAll("\\s+", " ")

@@ -1,7 +1,7 @@
 package io.raftkms.signer.devices.vault;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
@@ -153,7 +153,7 @@ final class FakeVault implements AutoCloseable {
 
     private String signed(JsonNode request) {
         ByteString input = ByteString.copyFrom(
-                Base64.getDecoder().decode(request.path("input").asText()));
+                Base64.getDecoder().decode(request.path("input").asString()));
         ByteString signature = key.sign(input, Duration.ofSeconds(1)).join();
         int version = request.path("key_version").asInt();
         return "{\"data\":{\"key_version\":%d,\"signature\":\"vault:v%d:%s\"}}"

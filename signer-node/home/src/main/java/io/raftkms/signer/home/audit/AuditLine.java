@@ -1,7 +1,7 @@
 package io.raftkms.signer.home.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
 import java.io.BufferedInputStream;
@@ -106,16 +106,16 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
             if (Json.STRICT.readTree(object) instanceof ObjectNode fields
                     && fields.path("seq").canConvertToLong()
                     && fields.path("upto").canConvertToLong()
-                    && AuditHead.isHash(fields.path("prev").asText())) {
+                    && AuditHead.isHash(fields.path("prev").asString(""))) {
                 return new AuditLine(
                         new AuditHead(fields.path("seq").longValue(), hash),
-                        fields.path("prev").asText(),
-                        Instant.parse(fields.path("time").asText()),
+                        fields.path("prev").asString(""),
+                        Instant.parse(fields.path("time").asString("")),
                         fields.path("upto").longValue(),
-                        fields.path("kind").asText(),
+                        fields.path("kind").asString(""),
                         fields);
             }
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             throw new AuditFormatException("it is not a JSON object");
         } catch (DateTimeException | IllegalArgumentException _) {
             throw new AuditFormatException("its number or time is not valid");
@@ -162,20 +162,15 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
     public String summary() {
         ObjectNode own = fields.deepCopy().without(List.of("seq", "prev", "time", "upto", "kind"));
         StringBuilder text = new StringBuilder(head.seq() + " " + time + " " + kind);
-        own.fields()
-                .forEachRemaining(field -> text.append(' ')
+        own.properties().forEach(field -> text.append(' ')
                         .append(field.getKey())
                         .append('=')
-                        .append(field.getValue().isTextual() ? field.getValue().asText() : field.getValue()));
+                        .append(field.getValue().isString() ? field.getValue().asString("") : field.getValue()));
         return text.toString();
     }
 
     private static byte[] text(ObjectNode fields) {
-        try {
-            return Json.STRICT.writeValueAsBytes(fields);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of plain values is always writable", e);
-        }
+        return Json.STRICT.writeValueAsBytes(fields);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.raftkms.signer.home.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.home.audit.AuditLine.AuditFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -149,12 +149,12 @@ public final class AuditVerification {
         boolean matchesFragment =
                 describesTornLine && torn.removeIf(one -> describes(description, TornLine.of(one.file(), one.bytes())));
         boolean reopened = line.kind().equals("opened")
-                && !line.fields().path("why").asText().equals("rotation");
+                && !line.fields().path("why").asString("").equals("rotation");
         judgeTorn(new AuditHead(Math.max(0, line.head().seq() - 1), line.prev()), reopened);
         // Before the first line, retention may have removed the file.
         if (describesTornLine && !matchesFragment && last != null) {
             found("it reports a partly written line in "
-                    + description.path("file").asText() + ", but that line is missing or was changed");
+                    + description.path("file").asString("") + ", but that line is missing or was changed");
         }
     }
 
@@ -175,9 +175,9 @@ public final class AuditVerification {
     }
 
     private static boolean describes(JsonNode description, TornLine found) {
-        return description.path("file").asText().equals(found.file())
-                && description.path("bytes").asInt() == found.bytes()
-                && description.path("sha256").asText().equals(found.sha256());
+        return description.path("file").asString("").equals(found.file())
+                && description.path("bytes").asInt(0) == found.bytes()
+                && description.path("sha256").asString("").equals(found.sha256());
     }
 
     private void follow(AuditLine line) {
@@ -211,23 +211,23 @@ public final class AuditVerification {
         JsonNode fields = line.fields();
         switch (line.kind()) {
             case "opened" -> {
-                String author = fields.path("member").asText();
+                String author = fields.path("member").asString("");
                 if (!member.isEmpty() && !member.equals(author)) {
                     found("it belongs to member " + author + ", but the previous lines belong to " + member);
                 }
                 member = author;
                 if (fields.has("damage")) {
                     gap("the member itself found damage: "
-                            + fields.path("damage").asText());
+                            + fields.path("damage").asString(""));
                 }
                 if (fields.has("anchor")) {
-                    openedWithoutAnchor(line, fields.path("anchor").asText());
+                    openedWithoutAnchor(line, fields.path("anchor").asString(""));
                 }
             }
             case "retired" -> {
                 // It need not be the last such line: a crash can come between the line and the deletion.
                 startRetired |= fields.path("last_seq").asLong(-1) == start.seq()
-                        && fields.path("last_hash").asText().equals(start.hash());
+                        && fields.path("last_hash").asString("").equals(start.hash());
             }
             case "gap" -> recordedGap(line);
             default -> {}
@@ -262,9 +262,9 @@ public final class AuditVerification {
         if (AuditLine.recordsRemoval(line.kind(), line.fields())) {
             uptoAtLoss = line.upto();
         }
-        if (fields.path("why").asText().equals("rewritten")) {
+        if (fields.path("why").asString("").equals("rewritten")) {
             found("at " + line.time() + " the member found that the audit log does not match its saved head "
-                    + fields.path("head").asText() + ": the audit log was rewritten or replaced");
+                    + fields.path("head").asString("") + ": the audit log was rewritten or replaced");
         } else {
             gap(missing(line));
         }
@@ -272,18 +272,18 @@ public final class AuditVerification {
 
     private String missing(AuditLine line) {
         JsonNode gap = line.fields();
-        return switch (gap.path("why").asText()) {
+        return switch (gap.path("why").asString("")) {
             case "removed" ->
                 "at " + line.time() + " the member found that a file was deleted, renamed or changed; the head was "
-                        + gap.path("head").asText();
+                        + gap.path("head").asString("");
             case "snapshot" ->
-                "log entries " + gap.path("from_index").asLong() + " to "
-                        + gap.path("to_index").asLong()
-                        + (gap.path("from_index").asLong() == uptoAtLoss + 1
+                "log entries " + gap.path("from_index").asLong(0) + " to "
+                        + gap.path("to_index").asLong(0)
+                        + (gap.path("from_index").asLong(0) == uptoAtLoss + 1
                                 ? " are not recorded; removed lines may have had them"
                                 : " were received as a snapshot, without their decisions");
             case "low_space" -> "the member stopped recording here, because its disk was almost full";
-            default -> "up to " + gap.path("events").asLong() + " events before it were lost";
+            default -> "up to " + gap.path("events").asLong(0) + " events before it were lost";
         };
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.home.definitions;
 
+import tools.jackson.core.JacksonException;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.io.Json;
@@ -20,7 +21,7 @@ public record SignedDefinition(ByteString bytes, SignedStatement envelope, Defin
                 throw new IllegalArgumentException("it is empty");
             }
             return new SignedDefinition(bytes, envelope, statement);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "it has a field or a value that this version of raftkms does not accept", e);
         }

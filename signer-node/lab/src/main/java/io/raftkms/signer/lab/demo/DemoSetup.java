@@ -1,7 +1,7 @@
 package io.raftkms.signer.lab.demo;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.OwnProgram;
@@ -38,9 +38,9 @@ final class DemoSetup {
         JsonNode invitation = onLeader(List.of("cluster", "relay", "invite", RELAY));
         Path home = base.resolve("relay");
         List<String> init = new ArrayList<>(List.of("relay", "init", RELAY, "--out", home.toString(), "--json"));
-        invitation.get("members").forEach(member -> init.add("--member=" + member.asText()));
-        invitation.get("ca_fingerprints").forEach(ca -> init.add("--ca-fingerprint=" + ca.asText()));
-        String fingerprint = json(raftkms.apply(init)).get("fingerprint").asText();
+        invitation.get("members").forEach(member -> init.add("--member=" + member.asString("")));
+        invitation.get("ca_fingerprints").forEach(ca -> init.add("--ca-fingerprint=" + ca.asString("")));
+        String fingerprint = json(raftkms.apply(init)).get("fingerprint").asString("");
         onLeader(List.of("cluster", "relay", "admit", RELAY, "--fingerprint", fingerprint));
 
         // The default port may belong to a real relay on this host.
@@ -92,10 +92,6 @@ final class DemoSetup {
     }
 
     private static JsonNode json(String output) {
-        try {
-            return Json.LENIENT.readTree(output);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.LENIENT.readTree(output);
     }
 }

@@ -2,8 +2,8 @@ package io.raftkms.signer.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.lab.bench.BenchCommand.BenchRun;
 import io.raftkms.signer.lab.bench.BenchCommand.Progress;

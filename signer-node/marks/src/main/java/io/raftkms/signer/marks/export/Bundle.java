@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.export;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -85,11 +85,7 @@ public record Bundle(
 
     /** One line of JSON, without a newline. */
     byte[] encoded() {
-        try {
-            return Json.STRICT.writeValueAsBytes(this);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write the bundle as JSON", e);
-        }
+        return Json.STRICT.writeValueAsBytes(this);
     }
 
     /**
@@ -101,7 +97,7 @@ public record Bundle(
         Bundle read;
         try {
             read = Json.STRICT.readValue(line, Bundle.class);
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw new IllegalArgumentException("its statement cannot be read: " + e.getMessage(), e);
         }
         if (read.raftkmsBundle != FORM) {

@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.export;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.NotTextException;
@@ -65,11 +65,7 @@ public final class SignedStatement {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         file.writeBytes(statement);
         file.write('\n');
-        try {
-            file.writeBytes(Json.STRICT.writeValueAsBytes(seal));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write the signature as JSON", e);
-        }
+        file.writeBytes(Json.STRICT.writeValueAsBytes(seal));
         file.write('\n');
         return file.toByteArray();
     }
@@ -153,7 +149,7 @@ public final class SignedStatement {
                 throw new IllegalArgumentException("its signature does not match its content: it was changed");
             }
             return certificate;
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             throw new IllegalArgumentException("its second line holds no signature: it is not the expected JSON");
         } catch (GeneralSecurityException | NullPointerException e) {
             throw new IllegalArgumentException("its second line holds no signature: " + e.getMessage(), e);

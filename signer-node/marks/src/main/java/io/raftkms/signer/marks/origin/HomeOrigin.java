@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.origin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import tools.jackson.core.JacksonException;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -48,11 +48,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
     }
 
     static String text(Object content) {
-        try {
-            return Json.LENIENT.writerWithDefaultPrettyPrinter().writeValueAsString(content) + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + content + " as JSON", e);
-        }
+        return Json.LENIENT.writerWithDefaultPrettyPrinter().writeValueAsString(content) + "\n";
     }
 
     /**
@@ -69,7 +65,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
             return Optional.of(Json.LENIENT.readValue(Files.readAllBytes(file), type));
         } catch (NoSuchFileException _) {
             return Optional.empty();
-        } catch (JsonProcessingException | IllegalArgumentException _) {
+        } catch (JacksonException | IllegalArgumentException _) {
             throw new IOException("it is damaged");
         }
     }

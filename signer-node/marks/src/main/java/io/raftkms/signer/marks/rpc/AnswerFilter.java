@@ -1,14 +1,16 @@
 package io.raftkms.signer.marks.rpc;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.async.ByteArrayFeeder;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.async.ByteArrayFeeder;
+import tools.jackson.core.util.ByteArrayBuilder;
+import tools.jackson.core.util.JsonRecyclerPools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -58,7 +60,7 @@ final class AnswerFilter {
 
     /** Without a table of names, which an answer could fill, and without buffers that stay with a thread. */
     private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
             .build();
 
@@ -84,12 +86,8 @@ final class AnswerFilter {
     }
 
     AnswerFilter() {
-        try {
-            in = JSON.createNonBlockingByteArrayParser();
-            out = JSON.createGenerator(kept);
-        } catch (IOException e) {
-            throw new UncheckedIOException("a parser in memory does no I/O", e);
-        }
+        in = JSON.createNonBlockingByteArrayParser(ObjectReadContext.empty());
+        out = JSON.createGenerator(ObjectWriteContext.empty(), kept);
     }
 
     /** Takes the next bytes of the answer. */
@@ -99,7 +97,7 @@ final class AnswerFilter {
         while (bytes.hasRemaining() && isOpen()) {
             int length = Math.min(SLICE, bytes.remaining());
             bytes.get(slice, 0, length);
-            ((ByteArrayFeeder) in.getNonBlockingInputFeeder()).feedInput(slice, 0, length);
+            ((ByteArrayFeeder) in.nonBlockingInputFeeder()).feedInput(slice, 0, length);
             sinceToken += length;
             readTokens();
             require(sinceToken <= MAX_TOKEN, "has a value or a gap of more than " + MAX_TOKEN + " bytes");
@@ -108,7 +106,7 @@ final class AnswerFilter {
     }
 
     /** What was kept of the whole answer. If the answer is not JSON, neither is the result. */
-    byte[] finish() throws IOException {
+    byte[] finish() {
         if (place != Place.END) {
             return received == 0 ? new byte[0] : NO_JSON.clone();
         }
@@ -127,7 +125,7 @@ final class AnswerFilter {
 
     /** About how many bytes are kept so far. */
     int size() {
-        return kept.size() + out.getOutputBuffered() + votes.size();
+        return kept.size() + out.streamWriteOutputBuffered() + votes.size();
     }
 
     /** How many JSON values are kept so far. */
@@ -150,14 +148,14 @@ final class AnswerFilter {
                     return;
                 }
                 sinceToken = 0;
-                take(token, in.getParsingContext());
+                take(token, in.streamReadContext());
             }
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             place = Place.MALFORMED;
         }
     }
 
-    private void take(JsonToken token, JsonStreamContext at) throws IOException {
+    private void take(JsonToken token, TokenStreamContext at) throws IOException {
         int depth = at.getNestingDepth();
         require(depth <= MAX_DEPTH, "is nested more than " + MAX_DEPTH + " levels deep");
         switch (place) {
@@ -183,20 +181,20 @@ final class AnswerFilter {
         }
     }
 
-    private void keep(JsonToken token, JsonStreamContext at) throws IOException {
-        if (token == JsonToken.FIELD_NAME && !isRead(in.currentName(), at)) {
+    private void keep(JsonToken token, TokenStreamContext at) throws IOException {
+        if (token == JsonToken.PROPERTY_NAME && !isRead(in.currentName(), at)) {
             place = Place.DROPPED;
             endDepth = at.getNestingDepth();
             return;
         }
-        if (token == JsonToken.START_ARRAY && VOTE_SET.equals(at.getParent().getCurrentName())) {
+        if (token == JsonToken.START_ARRAY && VOTE_SET.equals(at.getParent().currentName())) {
             place = Place.VOTES;
             endDepth = at.getNestingDepth() - 1;
             return;
         }
         if (token.isNumeric()) {
             // As text, so that no long number is converted.
-            out.writeNumber(in.getText());
+            out.writeNumber(in.getString());
         } else {
             out.copyCurrentEvent(in);
         }
@@ -204,20 +202,20 @@ final class AnswerFilter {
             values++;
             requireFewValues();
             require(
-                    out.getOutputContext().getEntryCount() <= MOST_VALIDATORS,
+                    out.streamWriteContext().getEntryCount() <= MOST_VALIDATORS,
                     "has a list of more than " + MOST_VALIDATORS + " entries");
         }
     }
 
     /** The envelope has an {@code id} too. */
-    private static boolean isRead(String field, JsonStreamContext at) {
+    private static boolean isRead(String field, TokenStreamContext at) {
         return FIELDS.contains(field)
-                || (field.equals("id") && "node_info".equals(at.getParent().getCurrentName()));
+                || (field.equals("id") && "node_info".equals(at.getParent().currentName()));
     }
 
     /** The vote set is a list of rounds, and each round has a list of prevotes and a list of precommits. */
-    private void vote(JsonToken token, JsonStreamContext at) throws IOException {
-        JsonStreamContext list = token.isStructStart() ? at.getParent() : at;
+    private void vote(JsonToken token, TokenStreamContext at) throws IOException {
+        TokenStreamContext list = token.isStructStart() ? at.getParent() : at;
         if (!token.isScalarValue() && !token.isStructStart()) {
             return;
         }
@@ -225,9 +223,9 @@ final class AnswerFilter {
         if (level == 1) {
             votes.beginRound();
         } else if (level == 2 && token == JsonToken.START_ARRAY) {
-            votes.beginList(list.getCurrentName());
+            votes.beginList(list.currentName());
         } else if (level == 3) {
-            votes.add(list.getParent().getCurrentName(), in.getText());
+            votes.add(list.getParent().currentName(), in.getString());
             require(votes.validators() <= MOST_VALIDATORS, "has votes of more than " + MOST_VALIDATORS + " validators");
         }
     }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonGenerator;
 import io.raftkms.protocol.network.Network;
 import java.io.IOException;
 import java.util.HashMap;
@@ -82,7 +82,7 @@ final class LastVotes {
      *
      * @return the number of JSON values
      */
-    int moveTo(JsonGenerator out) throws IOException {
+    int moveTo(JsonGenerator out) {
         boolean complete = hasRound && !lacksList && awaited.isEmpty();
         hasRound = false;
         if (!complete && unknown.isEmpty()) {
@@ -109,7 +109,7 @@ final class LastVotes {
         return values;
     }
 
-    private static void move(Map<String, Integer> rounds, JsonGenerator out) throws IOException {
+    private static void move(Map<String, Integer> rounds, JsonGenerator out) {
         for (Map.Entry<String, Integer> vote : rounds.entrySet()) {
             out.writeString("Vote{0:" + vote.getKey() + " 0/" + vote.getValue() + "/");
         }

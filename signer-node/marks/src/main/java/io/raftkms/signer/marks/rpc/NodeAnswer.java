@@ -1,10 +1,12 @@
 package io.raftkms.signer.marks.rpc;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.network.Network;
@@ -59,15 +61,12 @@ record NodeAnswer(JsonNode result) {
     private static final int MAX_NAME_CHARS = 100;
 
     /** Reads only an answer that is within all limits of the filter, and too small to wait for its turn. */
-    private static final JsonFactory SMALL = JsonFactory.builder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
+    private static final JsonMapper SMALL = Json.lenientWithin(StreamReadConstraints.builder()
                     .maxTokenCount(LargeAnswers.VALUES)
                     .maxNestingDepth(AnswerFilter.MAX_DEPTH)
                     .maxStringLength(AnswerFilter.MAX_TOKEN)
                     .maxNameLength(MAX_NAME_CHARS)
-                    .build())
-            .build();
+                    .build());
 
     /** Takes from an answer what is needed, so that the answer itself is not held. */
     interface Reading<T> {
@@ -93,14 +92,13 @@ record NodeAnswer(JsonNode result) {
         });
         return LargeAnswers.inTurnIf(
                 large || filter.values() > LargeAnswers.VALUES,
-                () -> reading.of(unwrap(source, reply.status(), parse(Json.LENIENT.getFactory(), kept))));
+                () -> reading.of(unwrap(source, reply.status(), parse(Json.LENIENT, kept))));
     }
 
-    private static Optional<JsonNode> parse(JsonFactory limits, byte[] body) {
-        try (JsonParser parser = limits.createParser(body)) {
-            JsonNode tree = Json.LENIENT.readTree(parser);
-            return Optional.of(Network.toStockAnswer(tree == null ? MissingNode.getInstance() : tree));
-        } catch (IOException _) {
+    private static Optional<JsonNode> parse(JsonMapper mapper, byte[] body) {
+        try {
+            return Optional.of(Network.toStockAnswer(mapper.readTree(body)));
+        } catch (JacksonException _) {
             return Optional.empty();
         }
     }
@@ -121,9 +119,9 @@ record NodeAnswer(JsonNode result) {
     /** In an error, {@code message} is only its kind, usually Internal error; {@code data} says what happened. */
     private static String reason(JsonNode error) {
         String text = error.isValueNode()
-                ? error.asText()
+                ? error.asString("")
                 : Stream.of("message", "data")
-                        .map(field -> error.path(field).asText())
+                        .map(field -> error.path(field).asString(""))
                         .filter(part -> !part.isBlank())
                         .collect(Collectors.joining(": "));
         return PrintableText.quote(text, MAX_REASON_CHARS);
@@ -131,7 +129,7 @@ record NodeAnswer(JsonNode result) {
 
     /** The chain that an answer to {@code /status} names; empty if it names none. */
     String network() {
-        return result.path("node_info").path("network").asText();
+        return result.path("node_info").path("network").asString("");
     }
 
     /** @throws IOException also if the node is on another chain: an {@link OtherChainException} if nothing else is wrong */
@@ -140,11 +138,11 @@ record NodeAnswer(JsonNode result) {
         NodeStatus status = new NodeStatus(
                 height(sync, "latest_block_height"),
                 time(sync, "latest_block_time"),
-                Math.max(0, sync.path("earliest_block_height").asLong()),
+                Math.max(0, sync.path("earliest_block_height").asLong(0)),
                 sync.path("catching_up").asBoolean(true),
                 address(result.path("validator_info").path("address")),
                 address(result.path("node_info").path("id")));
-        String named = result.path("node_info").path("network").textValue();
+        String named = result.path("node_info").path("network").stringValue(null);
         if (LinkReasons.isPlainChainId(named) && !named.equals(chainId)) {
             throw OtherChainException.of(named, chainId);
         }
@@ -160,7 +158,7 @@ record NodeAnswer(JsonNode result) {
         }
         requireChain(
                 chainId,
-                result.path("signed_header").path("header").path("chain_id").asText());
+                result.path("signed_header").path("header").path("chain_id").asString(""));
         return result.path("canonical").asBoolean(false);
     }
 
@@ -174,22 +172,22 @@ record NodeAnswer(JsonNode result) {
         Map<String, Instant> seconds = new HashMap<>();
         Optional<BlockId> block = Precommit.readableBlockId(commit);
         for (JsonNode one : commit.path("signatures")) {
-            if (one.path("block_id_flag").asInt() != ABSENT) {
+            if (one.path("block_id_flag").asInt(0) != ABSENT) {
                 precommits.put(
                         address(one.path("validator_address")),
                         Precommit.parse(height, time, commit, block, one, seconds));
             }
         }
-        String proposer = header.path("proposer_address").asText();
+        String proposer = header.path("proposer_address").asString("");
         return new Commit(
                 height,
-                commit.path("round").asInt(),
+                commit.path("round").asInt(0),
                 block.orElse(BlockId.NIL),
                 time,
                 precommits,
                 isFinal,
                 commit.path("signatures").size(),
-                shortened(header.path("validators_hash").asText()),
+                shortened(header.path("validators_hash").asString("")),
                 proposer.matches("\\w{1,64}") ? proposer : "");
     }
 
@@ -221,8 +219,8 @@ record NodeAnswer(JsonNode result) {
      */
     Optional<StateValue> stateValue(long newest) throws IOException {
         JsonNode response = result.path("response");
-        String value = response.path("value").asText("");
-        int code = response.path("code").asInt();
+        String value = response.path("value").asString("");
+        int code = response.path("code").asInt(0);
         if (code != 0 && !UNKNOWN_REQUEST.contains(code)) {
             // As from a node that is starting.
             throw new IOException("the application returned the code " + code);
@@ -244,7 +242,7 @@ record NodeAnswer(JsonNode result) {
 
     ConsensusState consensusState() throws IOException {
         JsonNode state = result.path("round_state");
-        Matcher position = POSITION.matcher(state.path("height/round/step").asText());
+        Matcher position = POSITION.matcher(state.path("height/round/step").asString(""));
         JsonNode rounds = state.path("height_vote_set");
         if (!position.matches() || !(rounds.isArray() || rounds.isNull())) {
             throw new IOException("the answer is not a consensus state");
@@ -266,13 +264,13 @@ record NodeAnswer(JsonNode result) {
     /** A vote in an unknown format fails the answer: to skip it would hide a signature. */
     private static void votes(JsonNode texts, Step step, List<ConsensusState.Vote> votes) throws IOException {
         for (JsonNode text : texts) {
-            Matcher vote = LastVotes.VOTE.matcher(text.asText());
+            Matcher vote = LastVotes.VOTE.matcher(text.asString(""));
             if (vote.lookingAt()) {
                 votes.add(new ConsensusState.Vote(
                         vote.group(1).toUpperCase(Locale.ROOT), Integer.parseInt(vote.group(2)), step));
-            } else if (!text.asText().equals(LastVotes.NO_VOTE)) {
+            } else if (!text.asString("").equals(LastVotes.NO_VOTE)) {
                 throw new IOException(
-                        "the answer has a vote in an unknown format: " + PrintableText.quote(text.asText()));
+                        "the answer has a vote in an unknown format: " + PrintableText.quote(text.asString("")));
             }
         }
     }
@@ -288,7 +286,7 @@ record NodeAnswer(JsonNode result) {
 
     /** Upper-case hex, from hex or bech32. */
     private static String address(JsonNode written) {
-        String text = shortened(written.asText());
+        String text = shortened(written.asString(""));
         int digits = 0;
         while (digits < text.length() && HexFormat.isHexDigit(text.charAt(digits))) {
             digits++;
@@ -308,7 +306,7 @@ record NodeAnswer(JsonNode result) {
 
     private static Instant time(JsonNode parent, String field) throws IOException {
         try {
-            Instant time = Instant.parse(parent.path(field).asText());
+            Instant time = Instant.parse(parent.path(field).asString(""));
             if (GoTime.isEncodable(time)) {
                 return time;
             }
@@ -320,7 +318,7 @@ record NodeAnswer(JsonNode result) {
 
     private static long height(JsonNode parent, String field) throws IOException {
         try {
-            long height = Long.parseLong(parent.path(field).asText());
+            long height = Long.parseLong(parent.path(field).asString(""));
             if (height >= 0) {
                 return height;
             }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -63,19 +63,19 @@ public record Precommit(
             JsonNode one,
             Map<String, Instant> seconds) {
         try {
-            int flag = one.path("block_id_flag").asInt();
+            int flag = one.path("block_id_flag").asInt(0);
             int stockFlag = Network.stockCommitFlag(flag);
             Optional<BlockId> block = stockFlag != FOR_THE_BLOCK
                     ? Optional.of(BlockId.NIL)
                     : one.has("block_id") ? readableBlockId(one) : committed;
-            Instant timestamp = time(one.path("timestamp").asText(), seconds);
-            byte[] signature = Base64.getDecoder().decode(one.path("signature").asText(""));
+            Instant timestamp = time(one.path("timestamp").asString(""), seconds);
+            byte[] signature = Base64.getDecoder().decode(one.path("signature").asString(""));
             if (block.isEmpty() || !GoTime.isEncodable(timestamp)) {
                 return Optional.empty();
             }
             return Optional.of(new Precommit(
                     height,
-                    commit.path("round").asLong(),
+                    commit.path("round").asLong(0),
                     block.get(),
                     Optional.of(timestamp).filter(time -> !time.equals(GoTime.ZERO)),
                     blockTime,
@@ -111,10 +111,10 @@ public record Precommit(
     /** @throws IllegalArgumentException if a hash is not hexadecimal */
     static BlockId blockId(JsonNode id) {
         JsonNode parts = id.path("parts");
-        return new BlockId(hash(id), parts.path("total").asLong(), hash(parts));
+        return new BlockId(hash(id), parts.path("total").asLong(0), hash(parts));
     }
 
     private static ByteString hash(JsonNode parent) {
-        return ByteString.copyFrom(HexFormat.of().parseHex(parent.path("hash").asText()));
+        return ByteString.copyFrom(HexFormat.of().parseHex(parent.path("hash").asString("")));
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.signer.io.ExtraAuthorities;
@@ -166,7 +166,7 @@ public final class ProposalEvents implements AutoCloseable {
     static Optional<Proposed> proposed(NodeAnswer message) {
         JsonNode value = message.result().path("data").path("value");
         try {
-            long height = Long.parseLong(value.path("height").asText());
+            long height = Long.parseLong(value.path("height").asString(""));
             int round = value.path("round").asInt(-1);
             BlockId id = Precommit.blockId(value.path("block_id"));
             return height < 1 || round < 0 || id.isNil()

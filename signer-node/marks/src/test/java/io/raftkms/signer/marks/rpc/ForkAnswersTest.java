@@ -3,10 +3,10 @@ package io.raftkms.signer.marks.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -193,7 +193,7 @@ class ForkAnswersTest {
     }
 
     private static ChainSignatures signatures(String fork, KeyType type) throws IOException {
-        String key = tree(fork, "validators").findPath("pub_key").path("value").asText();
+        String key = tree(fork, "validators").findPath("pub_key").path("value").asString();
         return new ChainSignatures(new KeyId(
                 chainId(fork),
                 new ConsensusPublicKey(
@@ -201,7 +201,7 @@ class ForkAnswersTest {
     }
 
     private static String chainId(String fork) throws IOException {
-        return tree(fork, "status").findPath("network").asText();
+        return tree(fork, "status").findPath("network").asString();
     }
 
     private static NodeAnswer parse(JsonNode answer) throws IOException {

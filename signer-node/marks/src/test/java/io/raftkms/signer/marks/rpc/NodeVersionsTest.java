@@ -2,7 +2,7 @@ package io.raftkms.signer.marks.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -25,7 +25,7 @@ class NodeVersionsTest {
         String chain = new ObjectMapper()
                 .readTree(body)
                 .at("/result/node_info/network")
-                .asText();
+                .asString();
         NodeStatus status = TestRpc.answer(200, body).status(chain);
         assertThat(status.earliest()).isEqualTo(1);
         assertThat(status.height()).isGreaterThan(3);
@@ -33,7 +33,7 @@ class NodeVersionsTest {
         String key = new ObjectMapper()
                 .readTree(body)
                 .at("/result/validator_info/pub_key/value")
-                .asText();
+                .asString();
         ConsensusPublicKey validator = new ConsensusPublicKey(
                 KeyType.ED25519, ByteString.copyFrom(Base64.getDecoder().decode(key)));
 

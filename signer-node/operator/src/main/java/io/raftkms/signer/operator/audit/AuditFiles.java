@@ -1,6 +1,6 @@
 package io.raftkms.signer.operator.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.home.audit.AuditAnchor;
@@ -70,10 +70,10 @@ public record AuditFiles(Path directory, Path anchor) {
         static @Nullable Payload of(JsonNode node) {
             return node.isObject()
                     ? new Payload(
-                            node.path("block").asText(),
-                            node.path("time").asText(null),
-                            node.has("pol_round") ? node.path("pol_round").asLong() : null,
-                            node.path("sign_bytes").asText())
+                            node.path("block").asString(""),
+                            node.path("time").asString(null),
+                            node.has("pol_round") ? node.path("pol_round").asLong(0) : null,
+                            node.path("sign_bytes").asString(""))
                     : null;
         }
 
@@ -149,7 +149,7 @@ public record AuditFiles(Path directory, Path anchor) {
             if (line.kind().equals("conflict")) {
                 conflicts.add(line);
             } else if (line.kind().equals("answer")
-                    && ReasonCode.ofWord(line.fields().path("code").asText()) == ReasonCode.CONFLICT) {
+                    && ReasonCode.ofWord(line.fields().path("code").asString("")) == ReasonCode.CONFLICT) {
                 askers.computeIfAbsent(position(line), _ -> new TreeSet<>()).add(asker(line.fields()));
             }
         });
@@ -161,21 +161,21 @@ public record AuditFiles(Path directory, Path anchor) {
 
     private static List<String> position(AuditLine line) {
         return Stream.of("chain", "height", "round", "step")
-                .map(name -> line.fields().path(name).asText())
+                .map(name -> line.fields().path(name).asString(""))
                 .toList();
     }
 
     /** As {@code relay:node at 10.0.0.5 (val-1:26679), node tcp://127.0.0.1:26658}. A relay chooses some of the texts. */
     private static String asker(JsonNode fields) {
-        String link = fields.path("validator").asText();
+        String link = fields.path("validator").asString("");
         if (!fields.has("relay_address")) {
             return link;
         }
         String instance = fields.has("relay_instance")
-                ? " (" + fields.path("relay_instance").asText() + ")"
+                ? " (" + fields.path("relay_instance").asString("") + ")"
                 : "";
-        return (link + " at " + fields.path("relay_address").asText() + instance + ", node "
-                        + fields.path("relay_node").asText())
+        return (link + " at " + fields.path("relay_address").asString("") + instance + ", node "
+                        + fields.path("relay_node").asString(""))
                 .replaceAll("\\p{C}", "?");
     }
 
@@ -184,13 +184,13 @@ public record AuditFiles(Path directory, Path anchor) {
         return new Found(
                 line.head().seq(),
                 line.time().toString(),
-                fields.path("chain").asText(),
-                fields.path("key").asText(),
-                fields.path("validator").asText(null),
-                fields.has("index") ? fields.path("index").asLong() : null,
-                fields.path("height").asLong(),
-                fields.path("round").asLong(),
-                fields.path("step").asText(),
+                fields.path("chain").asString(""),
+                fields.path("key").asString(""),
+                fields.path("validator").asString(null),
+                fields.has("index") ? fields.path("index").asLong(0) : null,
+                fields.path("height").asLong(0),
+                fields.path("round").asLong(0),
+                fields.path("step").asString(""),
                 Payload.of(fields.path("asked")),
                 Payload.of(fields.path("reserved")),
                 List.copyOf(askedBy));

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
@@ -84,9 +84,9 @@ class AuditCommandsTest {
                         "reserved block " + "41".repeat(32) + ", time 2026-11-22T09:00:00Z",
                         "bytes " + reserved);
         JsonNode one = new ObjectMapper().readTree(json.out()).at("/conflicts/0");
-        assertThat(one.at("/validator").asText()).isEqualTo(NODE);
-        assertThat(one.at("/asked/sign_bytes").asText()).isEqualTo(asked);
-        assertThat(one.at("/reserved/sign_bytes").asText()).isEqualTo(reserved);
+        assertThat(one.at("/validator").asString()).isEqualTo(NODE);
+        assertThat(one.at("/asked/sign_bytes").asString()).isEqualTo(asked);
+        assertThat(one.at("/reserved/sign_bytes").asString()).isEqualTo(reserved);
     }
 
     @Test

@@ -111,7 +111,7 @@ class ChainMissedCommandTest {
     void theStatusOfAnOlderMemberStillShowsThatTheRecordHasStopped() throws IOException {
         String json = missed(sixVotes(new SampleCluster(1).stopNode("chain-1").report(), null), "chain-1", "--json");
 
-        assertThat(Json.LENIENT.readTree(json).at("/record/state").asText()).isEqualTo(RecordState.STOPPED);
+        assertThat(Json.LENIENT.readTree(json).at("/record/state").asString()).isEqualTo(RecordState.STOPPED);
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.SnapshotCodec;
@@ -53,7 +53,7 @@ class HttpListenTest {
     void laterMembersInheritTheAddress(String option, String first, String later) throws Exception {
         JsonNode made = new ObjectMapper().readTree(works("cluster init --json --out m" + FIRST + " " + option));
 
-        assertThat(made.at("/members/1/http_listen").asText()).isEqualTo(first);
+        assertThat(made.at("/members/1/http_listen").asString()).isEqualTo(first);
         assertThat(listen("m/b")).isEqualTo(first);
         assertThat(invited("e=10.0.0.4", "m/b")).isEqualTo(later);
     }

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class ConfigCheckCommandTest {
         JsonNode json = new ObjectMapper().readTree(run.out());
         assertThat(json.get("valid").asBoolean()).isFalse();
         JsonNode problem = json.get("problems").get(0);
-        assertThat(problem.get("code").asText()).isEqualTo("RK-1008");
+        assertThat(problem.get("code").asString()).isEqualTo("RK-1008");
         assertThat(problem.get("line").asInt()).isEqualTo(2);
         assertThat(problem.get("column").asInt()).isEqualTo(1);
         assertThat(run.err()).isEmpty();

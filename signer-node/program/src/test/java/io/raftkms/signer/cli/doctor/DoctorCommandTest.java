@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
@@ -238,7 +238,7 @@ class DoctorCommandTest {
                 .doesNotContainPattern("(PASS|FAIL) +keys");
         assertThat(check.exitCode()).as(check.err()).isZero();
         assertThat(check.out()).contains("warning: " + home.key() + " is encrypted", "RK-1208", "set passphrase_file");
-        assertThat(new ObjectMapper().readTree(json.out()).get("notices").findValuesAsText("text"))
+        assertThat(new ObjectMapper().readTree(json.out()).get("notices").findValuesAsString("text"))
                 .anyMatch(text -> text.contains("is encrypted"));
     }
 
@@ -251,10 +251,10 @@ class DoctorCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(10);
         JsonNode findings = new ObjectMapper().readTree(run.out()).get("findings");
-        assertThat(findings.get(0).get("level").asText()).isEqualTo("FAIL");
-        assertThat(findings.get(0).get("text").asText()).startsWith("RK-1004 ");
+        assertThat(findings.get(0).get("level").asString()).isEqualTo("FAIL");
+        assertThat(findings.get(0).get("text").asString()).startsWith("RK-1004 ");
         assertThat(findings.get(0).get("exit_code").asInt()).isEqualTo(10);
-        assertThat(findings.findValuesAsText("check")).contains("clock", "open files", "swap", "runtime");
+        assertThat(findings.findValuesAsString("check")).contains("clock", "open files", "swap", "runtime");
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;

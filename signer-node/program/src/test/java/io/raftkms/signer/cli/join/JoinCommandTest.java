@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -54,9 +54,9 @@ class JoinCommandTest {
         Identity identity = Identity.read(new DataDirectory(at("srv/a/data")));
         assertThat(identity.joins()).isFalse();
         assertThat(identity.member().isInvited()).isTrue();
-        assertThat(joined.path("member").asText()).isEqualTo(identity.member() + "=" + address(0));
+        assertThat(joined.path("member").asString()).isEqualTo(identity.member() + "=" + address(0));
         assertThat(joined.path("started").asBoolean()).isFalse();
-        assertThat(joined.path("host_fingerprint").asText()).matches("[0-9a-f-]{39}");
+        assertThat(joined.path("host_fingerprint").asString()).matches("[0-9a-f-]{39}");
         assertThat(at("srv/a/raftkms.toml")).content().contains("site = \"fra\"");
         assertThat(Files.getPosixFilePermissions(at("srv/a/tls/member.key")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -206,7 +206,7 @@ class JoinCommandTest {
         JsonNode joined = new ObjectMapper().readTree(works("join invitation --home a --json"));
 
         assertThat(joined.path("first").asBoolean()).isTrue();
-        assertThat(joined.path("member").asText()).startsWith(member + "=" + BehindNat.ADDRESS);
+        assertThat(joined.path("member").asString()).startsWith(member + "=" + BehindNat.ADDRESS);
         assertThat(joined.path("warnings")).isEmpty();
         assertThat(at("a/raftkms.toml")).content().contains("bind = \"0.0.0.0\"", "site = \"fra\"");
     }

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.PublicKeyText;
@@ -67,7 +67,7 @@ class ForeignKeyFilesTest {
         scene.works("softsign export -f amino @/key @/amino");
         scene.works("softsign keygen --algorithm secp256k1 @/other");
 
-        String address = JSON.readTree(read("amino")).get("address").asText();
+        String address = JSON.readTree(read("amino")).get("address").asString();
         assertThat(scene.works("softsign show --prefix g @/amino"))
                 .contains(address)
                 .isEqualTo(scene.works("softsign show --prefix g @/key"));

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Passphrase;
@@ -321,12 +321,12 @@ class SoftsignCommandTest {
         Result result = run("show", "-f", "json", "--json", file.toString());
 
         JsonNode json = new ObjectMapper().readTree(result.out);
-        assertThat(json.get("file").textValue()).isEqualTo(file.toString());
-        assertThat(json.get("type").textValue()).isEqualTo("ed25519");
-        assertThat(json.get("public_key").textValue()).isEqualTo(PUBLIC_TEXT);
-        assertThat(json.get("public_key_hex").textValue()).startsWith("556A436F");
-        assertThat(json.get("address").textValue()).isEqualTo(ADDRESS);
-        assertThat(json.get("consensus_address").textValue()).startsWith("cosmosvalcons1");
+        assertThat(json.get("file").stringValue(null)).isEqualTo(file.toString());
+        assertThat(json.get("type").stringValue(null)).isEqualTo("ed25519");
+        assertThat(json.get("public_key").stringValue(null)).isEqualTo(PUBLIC_TEXT);
+        assertThat(json.get("public_key_hex").stringValue(null)).startsWith("556A436F");
+        assertThat(json.get("address").stringValue(null)).isEqualTo(ADDRESS);
+        assertThat(json.get("consensus_address").stringValue(null)).startsWith("cosmosvalcons1");
     }
 
     @Test

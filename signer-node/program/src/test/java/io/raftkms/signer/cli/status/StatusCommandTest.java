@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ReachFacts;
@@ -94,11 +94,11 @@ class StatusCommandTest {
 
         JsonNode json = new ObjectMapper().readTree(run.out());
         assertThat(run.exitCode()).isEqualTo(26);
-        assertThat(json.path("verdict").asText()).isEqualTo("DEGRADED");
+        assertThat(json.path("verdict").asString()).isEqualTo("DEGRADED");
         assertThat(json.path("problems"))
                 .hasSize(40)
-                .allSatisfy(problem -> assertThat(problem.at("/remedies/0/line").asText())
-                        .endsWith("--chain-id " + problem.path("chain_id").asText()));
+                .allSatisfy(problem -> assertThat(problem.at("/remedies/0/line").asString())
+                        .endsWith("--chain-id " + problem.path("chain_id").asString()));
     }
 
     @Test

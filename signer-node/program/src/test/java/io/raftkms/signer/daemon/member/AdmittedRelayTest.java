@@ -3,8 +3,8 @@ package io.raftkms.signer.daemon.member;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
@@ -187,8 +187,8 @@ class AdmittedRelayTest {
         Files.writeString(invitation, scene.works("cluster relay invite host --json" + on("b")));
         JsonNode again = new ObjectMapper().readTree(scene.works("join invitation --home r --json"));
         assertThat(again.path("created").asBoolean()).isFalse();
-        assertThat(again.path("start").isTextual()).isFalse();
-        assertThat(again.path("next").asText()).isEqualTo("raftkms " + admit);
+        assertThat(again.path("start").isString()).isFalse();
+        assertThat(again.path("next").asString()).isEqualTo("raftkms " + admit);
         for (String other : List.of(
                 text.replace("init host", "init other"),
                 text.replaceFirst("fingerprint \\S+", "fingerprint 00" + ":00".repeat(31)))) {
@@ -203,15 +203,15 @@ class AdmittedRelayTest {
         scene.works(printed(scene.run("status -c r").out(), "cluster relay admit") + on("a"));
         defineFor("host");
         soon().untilAsserted(() ->
-                assertThat(relayStatus(0).findValuesAsText("state")).containsExactly("inactive"));
+                assertThat(relayStatus(0).findValuesAsString("state")).containsExactly("inactive"));
         JsonNode admitted = new ObjectMapper().readTree(scene.works("join invitation --home r --json"));
-        assertThat(admitted.path("next").isTextual()).isFalse();
+        assertThat(admitted.path("next").isString()).isFalse();
         assertThat(admitted.path("warnings")).isEmpty();
         enrol(DEFINED);
         nodes.start();
         assertSigns();
         soon().untilAsserted(() ->
-                assertThat(relayStatus(0).findValuesAsText("connected")).containsExactly("true"));
+                assertThat(relayStatus(0).findValuesAsString("connected")).containsExactly("true"));
 
         scene.define(definition("host").withRemoved(true));
         soon().untilAsserted(() -> assertThat(relayStatus(0).path("chains")).isEmpty());
@@ -225,8 +225,8 @@ class AdmittedRelayTest {
         for (JsonNode finding : new ObjectMapper()
                 .readTree(scene.run("doctor -c r --json").out())
                 .path("findings")) {
-            if (finding.path("check").asText().equals(check)) {
-                levels.add(finding.path("level").asText().toUpperCase(Locale.ROOT));
+            if (finding.path("check").asString().equals(check)) {
+                levels.add(finding.path("level").asString().toUpperCase(Locale.ROOT));
             }
         }
         return levels;

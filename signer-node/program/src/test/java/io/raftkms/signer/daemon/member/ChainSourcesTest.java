@@ -4,7 +4,7 @@ import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;

@@ -3,7 +3,7 @@ package io.raftkms.signer.daemon.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -106,7 +106,7 @@ class DeviceAwayTest {
     private ByteString signature(String body) {
         try {
             String input =
-                    JsonMapper.builder().build().readTree(body).path("input").asText();
+                    JsonMapper.builder().build().readTree(body).path("input").asString();
             return present.sign(ByteString.copyFrom(Base64.getDecoder().decode(input)), Duration.ofSeconds(1))
                     .join();
         } catch (IOException e) {

@@ -2,8 +2,8 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.program.TestEnvironment;
@@ -82,7 +82,7 @@ class FailoverDrillTest {
         // The exit code is 25 on a machine so busy that a vote took longer than a second.
         assertThat(code).as("%s%s", out, err).isIn(0, 25);
         JsonNode report = new ObjectMapper().readTree(out.toString());
-        assertThat(report.path("kind").asText()).isEqualTo(kind);
+        assertThat(report.path("kind").asString()).isEqualTo(kind);
         assertThat(report.path("rounds")).hasSize(rounds).allSatisfy(round -> {
             assertThat(round.path("recovered_ms").isNumber()).isTrue();
             assertThat(round.path("leader_after_ms").isNumber()).isTrue();
@@ -95,7 +95,7 @@ class FailoverDrillTest {
         });
         assertThat(report.path("load").path("signed").asInt()).isGreaterThanOrEqualTo(20);
         assertThat(report.path("load").path("lost").asInt()).isZero();
-        assertThat(report.path("verdict").asText()).isIn("held", "late");
+        assertThat(report.path("verdict").asString()).isIn("held", "late");
         assertThat(Files.readString(directory.resolve(kind + ".json"))).isEqualToIgnoringWhitespace(out.toString());
         assertThat(err.toString()).contains("3 members", "on this host: ", "round " + rounds + ": " + kind);
         members.awaitEqualLedgers();

@@ -2,8 +2,8 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
@@ -71,11 +71,11 @@ class InvitedMembersTest {
         running.remove("c").close();
         JsonNode joined = new ObjectMapper().readTree(works("join d.txt --home d --json"));
 
-        assertThat(joined.path("replaces").asText()).isEqualTo("c");
+        assertThat(joined.path("replaces").asString()).isEqualTo("c");
         assertThat(configuration("d").timeouts()).isEqualTo(MemberSettings.Timeouts.CONTINENT);
         assertThat(names("d")).containsExactly("a", "b", "d");
         start("d");
-        String change = "cluster replace c " + joined.path("member").asText() + " -c a/raftkms.toml";
+        String change = "cluster replace c " + joined.path("member").asString() + " -c a/raftkms.toml";
         Awaitility.await().atMost(PATIENCE).untilAsserted(() -> works(change));
         awaitMembers(3);
         refused("join d.txt --home d2", MessageCode.HELLO_BEGUN_ANEW, "d2");

@@ -3,7 +3,7 @@ package io.raftkms.signer.daemon.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.CommandException;
@@ -220,7 +220,7 @@ class InvitedReceiversTest {
                 new ObjectMapper()
                         .readTree(works("join invitation --json --home " + name))
                         .path("host_fingerprint")
-                        .asText());
+                        .asString());
         // A busy machine is to cause no elections.
         Files.writeString(
                 file(name),

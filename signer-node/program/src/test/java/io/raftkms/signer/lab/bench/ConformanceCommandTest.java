@@ -2,8 +2,8 @@ package io.raftkms.signer.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.program.Program;
@@ -57,8 +57,8 @@ class ConformanceCommandTest {
         assertThat(report.path("good").asBoolean()).isTrue();
         assertThat(report.path("failed").asInt()).isZero();
         assertThat(report.path("skipped").asInt()).isZero();
-        assertThat(report.path("checks").findValuesAsText("name")).containsExactlyElementsOf(ConformanceList.names());
-        assertThat(report.path("checks").findValuesAsText("demanded_of")).contains("every signer", "raftkms");
+        assertThat(report.path("checks").findValuesAsString("name")).containsExactlyElementsOf(ConformanceList.names());
+        assertThat(report.path("checks").findValuesAsString("demanded_of")).contains("every signer", "raftkms");
         assertThat(err.toString()).contains("waiting for a signer on tcp://", "1 of ");
     }
 

@@ -2,8 +2,8 @@ package io.raftkms.signer.operator.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.marks.origin.SignedHeights;
@@ -206,7 +206,7 @@ class TmkmsStateFilesTest {
         for (JsonNode notice : new ObjectMapper().readTree(check.out()).get("notices")) {
             // A notice without a line is about the whole home, such as the next step.
             if (notice.get("line").asInt() > 0) {
-                texts.add(notice.get("text").asText());
+                texts.add(notice.get("text").asString());
             }
         }
         return texts;

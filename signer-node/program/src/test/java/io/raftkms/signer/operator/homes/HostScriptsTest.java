@@ -2,7 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class HostScriptsTest {
         CommandRun run = init("10.0.0.1", "kms-b.example:300", "[fd00::3]", "--json");
 
         String fingerprint =
-                new ObjectMapper().readTree(run.out()).get("ca_fingerprint").asText();
+                new ObjectMapper().readTree(run.out()).get("ca_fingerprint").asString();
         assertThat(Files.readAllLines(directory.resolve("out/hosts.txt")))
                 .endsWith("ca " + fingerprint, "member a 10.0.0.1", "member b kms-b.example", "member c fd00::3");
         assertThat(directory.resolve("out/upgrade.sh")).isExecutable();
