@@ -164,7 +164,6 @@ final class RunningRaft {
                     MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: " + e.getMessage(), e);
         }
         purgeBehindSnapshot();
-        StepDownWait.set(division, budget.afterStepDown());
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
 
@@ -261,7 +260,7 @@ final class RunningRaft {
                     .setOption(StorageStart.prepare(properties, layout.directory()))
                     .setProperties(properties)
                     .setParameters(parameters)
-                    .setStateMachine(stateMachine)
+                    .setStateMachineRegistry(StepDownWait.registry(properties, budget.afterStepDown(), stateMachine))
                     .setThreadGroup(threads)
                     .build();
             started.start();

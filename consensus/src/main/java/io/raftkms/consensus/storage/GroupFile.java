@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The membership file of Ratis, {@code raft-meta.conf}: the newest configuration entry. If Ratis cannot read the file,
- * it only logs that and continues with the configured members. After a change of membership these are the wrong
+ * The membership file of Ratis, {@code raft-meta.conf}: the newest configuration entry. If Ratis cannot find the file,
+ * it continues with the configured members. After a change of membership these are the wrong
  * members, and a majority of them could commit entries.
  *
  * <p>The last durable version of the file has a second name, a hard link that Ratis does not know about, because Ratis
@@ -62,8 +62,8 @@ public final class GroupFile {
     }
 
     /**
-     * Makes sure that this membership or a later one is durable in the file when this method returns. Ratis only logs a
-     * failed write, and never fsyncs the directory. If the file has an older membership, this method replaces it:
+     * Makes sure that this membership or a later one is durable in the file when this method returns. Ratis does not repair
+     * a failed write, and never fsyncs the directory. If the file has an older membership, this method replaces it:
      * either Ratis's write failed, or an entry applied at the same time replaced the newer file. A failed write
      * can also leave an uncommitted membership with the same index, which this method replaces too.
      */

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.RaftConfigKeys;
@@ -234,7 +236,9 @@ public final class PortlessMember implements SweptMember {
                 throw new IOException("the term is outdated");
             }
             groups.arriving(request);
-            return server.installSnapshot(request);
+            AtomicReference<InstallSnapshotReplyProto> reply = new AtomicReference<>();
+            groups.deliver(request, () -> reply.set(server.installSnapshot(request)));
+            return Objects.requireNonNull(reply.get());
         }
     }
 
