@@ -30,8 +30,6 @@ public final class OwnProgram {
      */
     private static final String ARCHIVE = "raftkms.member.archive";
 
-    private static final String JNA_DIRECTORY = "jna.boot.library.path";
-
     private OwnProgram() {}
 
     public static String runtime() {
@@ -96,12 +94,6 @@ public final class OwnProgram {
         }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
         return command;
-    }
-
-    /** The options with which another process finds the distribution's library for JNA, instead of unpacking a copy. */
-    public static List<String> libraryOptions() {
-        String directory = System.getProperty(JNA_DIRECTORY);
-        return directory == null ? List.of() : List.of("-D" + JNA_DIRECTORY + "=" + directory);
     }
 
     /**

@@ -24,7 +24,7 @@ class CoreLibrariesTest {
         assertThat(libraries().keySet())
                 .contains("org.apache.ratis")
                 .noneMatch(group ->
-                        List.of("io.vertx", "info.picocli", "net.java.dev.jna", "software.amazon", "com.google.auth")
+                        List.of("io.vertx", "info.picocli", "software.amazon", "com.google.auth")
                                 .stream()
                                 .anyMatch(group::startsWith));
     }

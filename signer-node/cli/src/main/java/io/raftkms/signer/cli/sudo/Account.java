@@ -6,8 +6,6 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import com.sun.jna.Library;
-import com.sun.jna.NativeLibrary;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.home.CFunction;
@@ -30,7 +28,6 @@ public final class Account {
     static final int ROOT = 0;
 
     private static final int NO_GROUP = 65534;
-    private static final int RTLD_NOW = 2;
     private static final Pattern EFFECTIVE_ROOT = Pattern.compile("(?m)^Uid:\\s+\\d+\\s+0\\s");
 
     private final int uid;
@@ -81,18 +78,6 @@ public final class Account {
                         owner.become(System.getenv());
                     });
         }
-    }
-
-    /** @throws LinkageError if JNA's helper library or the C library cannot be loaded */
-    static NativeLibrary libc() {
-        // Without this property, JNA starts ldconfig to learn directories that the dynamic linker searches anyway.
-        System.getProperties().putIfAbsent("jna.platform.library.path", "");
-        String shipped = System.getProperty("jna.boot.library.path");
-        if (shipped != null && Files.exists(Path.of(shipped, "libjnidispatch.so"))) {
-            // Otherwise JNA creates a directory in the user's home, although it has nothing to unpack.
-            System.getProperties().putIfAbsent("jna.nounpack", "true");
-        }
-        return NativeLibrary.getInstance("libc.so.6", Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
     }
 
     static boolean isRoot() {

@@ -1,7 +1,12 @@
 package io.raftkms.signer.cli.sudo;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.raftkms.signer.home.CFunction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,7 +30,7 @@ public final class CoreDumps {
      */
     public static void disable() {
         try {
-            // This needs no native library, and child processes inherit it. A dump would still contain the registers.
+            // This needs no C function, and child processes inherit it. A dump would still contain the registers.
             Files.writeString(FILTER, "0", StandardOpenOption.WRITE);
             forbidDumps();
         } catch (IOException unfiltered) {
@@ -37,10 +42,16 @@ public final class CoreDumps {
     }
 
     private static boolean forbidDumps() {
+        // Almost every command gets here, and an exact call takes the least time to link.
+        CFunction prctl = CFunction.of("prctl", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
         try {
-            return Account.libc().getFunction("prctl").invokeInt(new Object[] {PR_SET_DUMPABLE, 0L, 0L, 0L, 0L}) == 0;
+            return (int) prctl.link(Linker.Option.firstVariadicArg(1)).invokeExact(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) == 0;
         } catch (LinkageError _) {
             return false;
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new AssertionError("a C function throws no checked exception", e);
         }
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.raftkms.signer.cli.sudo.FileMessage.Verb;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -89,7 +88,6 @@ public final class FileServer {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.raftkms.signer.Main"));
-        command.addAll(1, OwnProgram.libraryOptions());
         command.addAll(List.of(ARGUMENT, Integer.toString(owner)));
         grants.forEach(grant ->
                 command.addAll(List.of(grant.kind().name(), grant.path().toString())));
