@@ -83,6 +83,8 @@
     <raftkms.test.coverage />
     <!-- Its warnings end no build and take half of the compile time; -Draftkms.errorprone= shows them. -->
     <raftkms.errorprone>-XepDisableAllWarnings</raftkms.errorprone>
+    <!-- A decision over a sealed type or an enum is an exhaustive switch, so that a new case does not compile without it. -->
+    <raftkms.errorprone.switches>-Xep:IfChainToSwitch:ERROR -XepOpt:IfChainToSwitch:EnableMain=true -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnnecessaryDefaultInEnumSwitch:ERROR</raftkms.errorprone.switches>
     <!-- -Pdist without the image. -->
     <raftkms.image.skip>false</raftkms.image.skip>
   </properties>
@@ -803,7 +805,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${raftkms.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
+                <arg>-Xplugin:ErrorProne ${raftkms.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${raftkms.errorprone.switches} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>

@@ -2,7 +2,6 @@ package io.raftkms.chaos.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
@@ -18,6 +17,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** The home of a cluster of one, made by {@code init}, and the commands that run on it. */
 record OneMember(Program program, Path home, MemberPorts ports) {
@@ -104,7 +105,7 @@ record OneMember(Program program, Path home, MemberPorts ports) {
         Awaitility.await(beginning)
                 .atMost(READY)
                 .pollInterval(Duration.ofMillis(100))
-                .ignoreExceptionsInstanceOf(IOException.class)
+                .ignoreExceptionsMatching(e -> e instanceof IOException || e instanceof JacksonException)
                 .until(
                         () -> HttpGet.of(http, page, Duration.ofSeconds(5)).body(),
                         answer -> answer.startsWith(beginning));

@@ -1,8 +1,5 @@
 package io.raftkms.chaos.chain;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
@@ -16,6 +13,10 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * CometBFT's {@code FilePV}, with a real {@code priv_validator_state.json}. It signs above its last position. At that
@@ -96,7 +97,7 @@ public final class FileSigner {
         }
         try {
             return order == 0 ? repeat(sign.message()) : sign(sign.message());
-        } catch (IOException | Canonical.MalformedException e) {
+        } catch (IOException | JacksonException | Canonical.MalformedException e) {
             return new Answer.Failed("cannot use " + stateFile + ": " + e);
         }
     }

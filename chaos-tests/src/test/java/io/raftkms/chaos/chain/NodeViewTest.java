@@ -2,7 +2,6 @@ package io.raftkms.chaos.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 class NodeViewTest {
     private static final Position HELD = new Position(6, 0, Position.PREVOTE);

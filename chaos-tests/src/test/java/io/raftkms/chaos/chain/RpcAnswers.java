@@ -1,8 +1,5 @@
 package io.raftkms.chaos.chain;
 
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.protocol.Sha256;
@@ -19,6 +16,9 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers {@code /status}, {@code /commit}, {@code /validators} and {@code /consensus_state} for a {@link ChainModel}, in

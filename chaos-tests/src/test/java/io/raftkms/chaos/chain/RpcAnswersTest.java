@@ -2,8 +2,6 @@ package io.raftkms.chaos.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Ed25519Key;
@@ -13,6 +11,8 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class RpcAnswersTest {
     private SteppedChain chain;

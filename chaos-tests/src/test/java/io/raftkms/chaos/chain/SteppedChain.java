@@ -2,8 +2,6 @@ package io.raftkms.chaos.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A started {@link ChainModel} whose clock the test moves, with a key and signers in a directory. */
 final class SteppedChain {

@@ -1,8 +1,5 @@
 package io.raftkms.chaos.cluster;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.StreamSupport;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The members under test, wherever they run. Faults address them by name. Closing the cluster ends them all. */
 public interface Cluster extends AutoCloseable {

@@ -1,7 +1,5 @@
 package io.raftkms.chaos.cluster;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Cluster.ClusterStatus;
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One member of a test cluster: its home directory, and its process while it runs. */
 public final class Member {

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.containers;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Network;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /** A {@link ContainerCluster} that several scenarios share, with its network and the present heights of its chains. */
 final class SharedContainers implements AutoCloseable {

@@ -376,7 +376,7 @@ public enum Fault implements FaultKind {
          * Prefixes of files that need not end a member if a write fails: its audit; Ratis' lock, which is written again at
          * a start; and vote and group as Ratis writes them. The member reads vote and group again before anything depends
          * on them: it writes a missing group itself, and ends if the vote is still missing. By the next term Ratis has
-         * written another vote.
+         * written another vote. Ratis ends the member if the group's file fails while it applies an entry.
          */
         private static final List<String> EXEMPT =
                 List.of("audit", "in_use.lock", "raft-meta.tmp", "raft-meta.conf.tmp");

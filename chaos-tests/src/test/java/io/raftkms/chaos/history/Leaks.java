@@ -1,7 +1,5 @@
 package io.raftkms.chaos.history;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.lifecycle.SecretSearch;
@@ -26,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Searches every file below a history's directory for its keys, shares and passphrases. That directory has the homes,

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.history;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.cluster.Cluster;
 import io.raftkms.chaos.cluster.Member;
@@ -8,6 +7,7 @@ import io.raftkms.chaos.judge.Canonical.Position;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Carries out the remedies of the status in their order, as far as the operator can do so without a false statement. */
 final class Remedies {

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.history;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.chain.Sickness;
 import io.raftkms.chaos.chain.SignatureBook;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import tools.jackson.databind.JsonNode;
 
 /** Runs one history from the first start of its cluster to the last check. */
 final class Replay {

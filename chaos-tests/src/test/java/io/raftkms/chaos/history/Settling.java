@@ -1,11 +1,11 @@
 package io.raftkms.chaos.history;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.history.Operation.Result;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@link Check#LIVENESS}: all faults and halts end, and the operator does only what the status advises. Every chain that

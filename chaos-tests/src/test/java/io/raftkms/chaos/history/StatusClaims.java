@@ -1,6 +1,5 @@
 package io.raftkms.chaos.history;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.history.Operation.Result;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** {@link Check#TRUTH}: compares what the status claims with what the chains receive. */
 final class StatusClaims {

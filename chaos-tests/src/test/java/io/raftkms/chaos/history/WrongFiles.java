@@ -2,7 +2,6 @@ package io.raftkms.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
@@ -16,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.ObjectMapper;
 
 /** The mistakes after which a parser may quote a secret: a secret file in the place of another file, and damaged files. */
 @NullMarked

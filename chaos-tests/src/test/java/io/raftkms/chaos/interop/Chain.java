@@ -1,7 +1,5 @@
 package io.raftkms.chaos.interop;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
 import io.raftkms.chaos.interop.Interop.TrialResult;
@@ -26,6 +24,9 @@ import java.util.concurrent.Callable;
 import java.util.function.LongPredicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A running node and the blocks that it makes. */
 final class Chain implements AutoCloseable {
@@ -179,7 +180,7 @@ final class Chain implements AutoCloseable {
                         .path("sync_info")
                         .path("latest_block_height")
                         .asLong();
-            } catch (IOException starting) {
+            } catch (IOException | JacksonException starting) {
                 return 0;
             }
         }

@@ -1,7 +1,5 @@
 package io.raftkms.chaos.interop;
 
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.interop.Interop.Trial;
@@ -16,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The home of a node that is its chain's only validator, with the kvstore application built in and ports of its own.

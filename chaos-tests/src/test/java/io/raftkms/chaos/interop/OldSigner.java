@@ -1,6 +1,5 @@
 package io.raftkms.chaos.interop;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The signer that had the key before: one process, which signs each position once. It dials a node's unix socket, and

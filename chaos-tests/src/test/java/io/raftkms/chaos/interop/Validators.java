@@ -1,8 +1,5 @@
 package io.raftkms.chaos.interop;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.faults.Network;
@@ -21,6 +18,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A chain of four equal validators, and a fifth node that takes the place of the first one: the key moves from {@link
@@ -185,7 +186,7 @@ final class Validators implements AutoCloseable {
                     new ObjectMapper().readTree(home(number).stateFile().toFile());
             long at = state.path("height").asLong();
             return at > height || at == height && state.path("step").asInt() == 3;
-        } catch (tools.jackson.core.JacksonException halfWritten) {
+        } catch (JacksonException halfWritten) {
             return false;
         }
     }

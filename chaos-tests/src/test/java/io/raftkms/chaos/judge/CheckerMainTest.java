@@ -4,8 +4,6 @@ import static io.raftkms.chaos.judge.TestSigner.block;
 import static io.raftkms.chaos.judge.TestSigner.precommit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -25,6 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class CheckerMainTest {
     @TempDir

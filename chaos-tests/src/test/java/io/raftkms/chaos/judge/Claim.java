@@ -1,16 +1,16 @@
 package io.raftkms.chaos.judge;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.LogEntry.Id;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A statement about the Raft log that a member writes to one of its own files.
@@ -72,7 +72,7 @@ record Claim(Source source, Optional<String> peer, Id entry) {
                 throw new MalformedException(name + " names no member");
             }
             return json;
-        } catch (IOException damaged) {
+        } catch (JacksonException damaged) {
             throw new MalformedException(name + " is not JSON: " + damaged.getMessage());
         }
     }

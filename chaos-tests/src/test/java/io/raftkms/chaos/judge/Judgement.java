@@ -1,8 +1,5 @@
 package io.raftkms.chaos.judge;
 
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.judge.Checker.Violation;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
 import java.time.Duration;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the judge found. Votes here are votes and proposals.

@@ -1,11 +1,11 @@
 package io.raftkms.chaos.lifecycle;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The lines that {@code audit export --json} printed. */
 record AuditExport(List<JsonNode> lines) {

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.lifecycle;
 
-import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.math.BigInteger;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Looks for secrets in files, and in all writable memory of a process, which is what a core dump or swap would get. In

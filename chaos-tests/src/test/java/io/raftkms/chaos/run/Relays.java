@@ -1,7 +1,5 @@
 package io.raftkms.chaos.run;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -26,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The relays of a run: one process for each validator node, under the name of that node. So a fault between a member

@@ -1,11 +1,11 @@
 package io.raftkms.chaos.run;
 
-import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The figures of a soak, which it leaves as JSON.

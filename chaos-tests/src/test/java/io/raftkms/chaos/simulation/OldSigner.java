@@ -1,7 +1,5 @@
 package io.raftkms.chaos.simulation;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
@@ -19,6 +17,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The signer from which a key moves. Every kind signs as {@link World.Signer#FILE} does, but stops and stores in its own way. */
 @NullMarked

@@ -1,7 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
@@ -15,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A validator node of a {@link TestChain}: its home, its process, its commands and its RPC. */
 final class ChainNode {

@@ -2,7 +2,6 @@ package io.raftkms.chaos.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Printed;
@@ -20,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An operator rotates the keys of two chains on one cluster while their nodes run: twice on a kvstore chain, and once on

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Shows that no single host stops a validator with two nodes and three members: {@code LostHosts --simd PROGRAM --rules

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A real Prometheus with unchanged rules, and with the jobs and intervals of {@code deploy/prometheus/prometheus.yml}. */
 final class Prometheus implements AutoCloseable {

@@ -1,6 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three members and a relay on loopback, which lose their majority and are recovered as the manual says. The new members

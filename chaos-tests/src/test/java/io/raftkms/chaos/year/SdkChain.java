@@ -1,7 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.Printed;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -12,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The Cosmos SDK chain in {@code chaos-tests/sdk-chain}. Our validator has a power of 20, and the other one 80. */
 final class SdkChain extends TestChain {

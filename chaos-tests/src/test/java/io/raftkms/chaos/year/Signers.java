@@ -1,7 +1,5 @@
 package io.raftkms.chaos.year;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
@@ -21,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Our validator's three members, and the operator's work on them. With {@code RAFTKMS_RELAYS=yes} the node has a relay,

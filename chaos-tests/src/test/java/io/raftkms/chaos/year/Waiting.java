@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import tools.jackson.core.JacksonException;
 
 /** Waits for conditions, with one time limit that only a failure reaches. */
 final class Waiting {
@@ -18,7 +19,7 @@ final class Waiting {
                 .atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(250))
-                .ignoreExceptionsInstanceOf(IOException.class)
+                .ignoreExceptionsMatching(e -> e instanceof IOException || e instanceof JacksonException)
                 .until(read, wanted::test);
     }
 

@@ -286,14 +286,14 @@ public final class DurableVoteRpc implements RpcType {
         }
     }
 
-    /// Sends a Raft vote only after it is durable in the vote file. Ratis writes the vote on the same thread that sends
-    /// the answer, after it has waited for this member's own election to end, if there was one.
+    /// Sends a Raft vote only after it is durable in the vote file. Ratis writes the vote on the same thread that
+    /// sends the answer, after it has waited for this member's own election to end, if there was one.
     ///
-    /// | Answer to a candidate | It is sent                                                                          |
-    /// |-----------------------|-------------------------------------------------------------------------------------|
-    /// | answer to a pre-vote  | at once: it promises nothing                                                        |
-    /// | refusal               | after the fsync of the directory, whatever the file contains: it promises nothing   |
-    /// | vote                  | if the durable file has a vote for that candidate in that term; else the call fails |
+    /// | Answer        | It is sent                                                                          |
+    /// |---------------|-------------------------------------------------------------------------------------|
+    /// | to a pre-vote | at once: it promises nothing                                                        |
+    /// | refusal       | after the fsync of the directory, whatever the file contains: it promises nothing   |
+    /// | vote          | if the durable file has a vote for that candidate in that term; else the call fails |
     static final class VoteReplyInterceptor implements ServerInterceptor {
         private static final String REQUEST_VOTE =
                 RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();

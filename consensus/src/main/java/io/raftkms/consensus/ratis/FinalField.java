@@ -25,9 +25,10 @@ final class FinalField {
         try {
             field.set(owner, value);
         } catch (IllegalAccessException e) {
-            IllegalAccessException refused = new IllegalAccessException("Java " + Runtime.version().feature()
-                    + " does not let raftkms write the final field " + name + ". Add " + OPTION
-                    + " to RAFTKMS_JAVA_OPTS");
+            IllegalAccessException refused =
+                    new IllegalAccessException("Java " + Runtime.version().feature()
+                            + " does not let raftkms write the final field " + name + ". Add " + OPTION
+                            + " to RAFTKMS_JAVA_OPTS");
             refused.addSuppressed(e);
             throw refused;
         }

@@ -512,8 +512,12 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                     onFollowerTerm(reply.getTerm());
                     return false;
                 }
-                case IN_PROGRESS, CONF_MISMATCH, SNAPSHOT_INSTALLED, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED, UNRECOGNIZED ->
-                    throw new IOException("it replied " + reply.getResult());
+                case IN_PROGRESS,
+                        CONF_MISMATCH,
+                        SNAPSHOT_INSTALLED,
+                        SNAPSHOT_UNAVAILABLE,
+                        SNAPSHOT_EXPIRED,
+                        UNRECOGNIZED -> throw new IOException("it replied " + reply.getResult());
             }
         }
         return true;

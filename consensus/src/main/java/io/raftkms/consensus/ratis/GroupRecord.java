@@ -1,11 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import org.apache.ratis.util.function.CheckedRunnable;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.RaftServer;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.consensus.storage.GroupFile;
@@ -17,7 +11,13 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.function.CheckedRunnable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a membership durable, and records it for later elections, after Ratis has applied it or received it with a

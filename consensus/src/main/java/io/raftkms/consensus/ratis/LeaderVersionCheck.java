@@ -1,11 +1,8 @@
 package io.raftkms.consensus.ratis;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.message.UpgradeFloor;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +21,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Keeps this member from following a leader below the [UpgradeFloor]. [AppendStreams] checks followers.
 ///

@@ -25,7 +25,8 @@ final class MembershipWrites {
      */
     static void awaitApplied(RaftServer.Division division) {
         DivisionInfo raft = division.getInfo();
-        while (raft.isAlive() && raft.getLastAppliedIndex() < division.getRaftLog().getLastCommittedIndex()) {
+        while (raft.isAlive()
+                && raft.getLastAppliedIndex() < division.getRaftLog().getLastCommittedIndex()) {
             LockSupport.parkNanos(APPLIED_CHECKED_EVERY.toNanos());
         }
     }

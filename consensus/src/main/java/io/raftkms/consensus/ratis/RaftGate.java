@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import java.util.function.BiConsumer;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -20,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -145,7 +145,10 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new OneAtATimeInterceptor(),
                 listenerTimer,
                 joiningVoter,
-                new GroupInterceptor(groups, groupRecord::arriving, (message, delivery) -> groupRecord.deliver(message, delivery::run)),
+                new GroupInterceptor(
+                        groups,
+                        groupRecord::arriving,
+                        (message, delivery) -> groupRecord.deliver(message, delivery::run)),
                 new CommitBoundInterceptor());
         this.connections = NettyUtils.newEventLoopGroup("raft-port-" + self.name(), CONNECTION_THREADS, true);
     }

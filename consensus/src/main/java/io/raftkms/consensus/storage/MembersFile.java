@@ -1,6 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The membership that a member saved for its next start, in {@code members.json}, because it differed from

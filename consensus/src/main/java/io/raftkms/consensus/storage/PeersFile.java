@@ -1,6 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member's records of the others and the state of its own formation, from {@code peers.json}. The first start creates

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
@@ -14,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member's record of its own runs, from {@code run.json}. It is kept outside Raft's directory, so that a lost or

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.MessageCode;
@@ -22,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads the content of a data directory file by file, so that a damaged file does not hide the others. Writes nothing

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.Fields;
@@ -12,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a member or a relay knows about removed members and renewed certificates. It is stored in {@code trust.json},

@@ -157,8 +157,8 @@ public final class ConnectionProbe {
 
     /** @throws IOException if there is no TCP connection */
     private Seen attempt(MemberPort to, Duration limit) throws IOException {
-        ClusterTrust members = new ClusterTrust(
-                material, clusterId, clock, MemberTls.ofMember(_ -> true), known, (_, _) -> {});
+        ClusterTrust members =
+                new ClusterTrust(material, clusterId, clock, MemberTls.ofMember(_ -> true), known, (_, _) -> {});
         AtomicBoolean late = new AtomicBoolean();
         Socket connection =
                 HostConnection.open(to.address().host(), to.address().port(), limit);

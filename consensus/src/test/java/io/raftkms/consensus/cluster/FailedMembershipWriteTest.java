@@ -2,15 +2,19 @@ package io.raftkms.consensus.cluster;
 
 import static io.raftkms.consensus.cluster.RaftCluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.GroupRecord;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +32,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.io.UncheckedIOException;
-import org.junit.jupiter.api.AutoClose;
-import io.raftkms.consensus.message.MessageCode;
 
 /** A member gets a membership from a scripted leader, and Ratis cannot write it to {@code raft-meta.conf}. */
 @NullMarked

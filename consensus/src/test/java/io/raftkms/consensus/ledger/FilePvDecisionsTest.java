@@ -2,7 +2,6 @@ package io.raftkms.consensus.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.DoubleSignRule;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares our decisions with those of CometBFT's own file signer (FilePV): 300 recorded sequences of 12 requests, with

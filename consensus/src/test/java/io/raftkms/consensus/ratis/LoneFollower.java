@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import org.apache.ratis.statemachine.StateMachine;
 import io.raftkms.consensus.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.TimeDuration;
@@ -61,7 +61,9 @@ final class LoneFollower implements AutoCloseable {
         return new LoneFollower(directory, RaftPeerRole.LISTENER, silence, threads, new BaseStateMachine());
     }
 
-    private LoneFollower(Path directory, RaftPeerRole role, Duration silence, ThreadGroup threads, StateMachine stateMachine) throws Exception {
+    private LoneFollower(
+            Path directory, RaftPeerRole role, Duration silence, ThreadGroup threads, StateMachine stateMachine)
+            throws Exception {
         List<Integer> ports = FreePorts.take(3);
         List<RaftPeer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

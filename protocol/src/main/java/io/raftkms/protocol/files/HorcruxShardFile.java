@@ -72,8 +72,10 @@ public final class HorcruxShardFile {
         byte[] scalar = Arrays.copyOf(value, SHARD_BYTES);
         byte[] text = Base64.getEncoder().encode(scalar);
         String key = Base64.getEncoder()
-                .encodeToString(
-                        KEY_PREFIXES.getFirst().concat(share.publicKey().bytes()).toByteArray());
+                .encodeToString(KEY_PREFIXES
+                        .getFirst()
+                        .concat(share.publicKey().bytes())
+                        .toByteArray());
         byte[] head = ("{\"pubKey\":\"" + key + "\",\"" + SHARD + "\":\"").getBytes(StandardCharsets.US_ASCII);
         byte[] tail = ("\",\"id\":" + share.index() + "}").getBytes(StandardCharsets.US_ASCII);
         byte[] content = ByteBuffer.allocate(head.length + text.length + tail.length)

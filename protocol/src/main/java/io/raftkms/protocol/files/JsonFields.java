@@ -1,20 +1,17 @@
 package io.raftkms.protocol.files;
 
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.TokenStreamLocation;
+import io.raftkms.protocol.privval.PrintableText;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
-import io.raftkms.protocol.privval.PrintableText;
-import java.io.IOException;
-import java.math.BigInteger;
-import java.util.Iterator;
-import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * One JSON object of a file, read strictly: every accessor either returns a value of the right type and range or throws
@@ -63,7 +60,9 @@ final class JsonFields {
     }
 
     private static FileFormatException notJson(FileKind kind, TokenStreamLocation at) {
-        String where = at == null || at.getLineNr() < 0 ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
+        String where = at == null || at.getLineNr() < 0
+                ? ""
+                : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
         return new FileFormatException(
                 kind,
                 FileProblem.MALFORMED,

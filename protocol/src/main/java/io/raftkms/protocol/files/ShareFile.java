@@ -69,7 +69,9 @@ public record ShareFile(
                 shares.stream().allMatch(share -> share.threshold() == threshold) ? ONE_THRESHOLD : SEVERAL_THRESHOLDS;
         ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 2 + Byte.MAX_VALUE) + Sha256.BYTES);
         for (KeyShare share : shares) {
-            if (!share.publicKey().equals(key) || shares.getFirst().threshold() != threshold || share.index() != index) {
+            if (!share.publicKey().equals(key)
+                    || shares.getFirst().threshold() != threshold
+                    || share.index() != index) {
                 throw new IllegalArgumentException(share + " belongs in a different file");
             }
             byte[] value = share.value();

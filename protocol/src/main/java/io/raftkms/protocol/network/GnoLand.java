@@ -1,8 +1,5 @@
 package io.raftkms.protocol.network;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.PrivvalReply;
@@ -14,6 +11,9 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * gno.land ({@code tm2/pkg/bft/privval/upstream}) signs as upstream does, but rejects a reply that does not echo the

@@ -173,7 +173,8 @@ record Greenfield() implements Network {
         @Override
         public byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
             return switch (request) {
-                case SignRawBytes reveal when reveal.uniqueId().equals(REVEAL) ->
+                case SignRawBytes reveal
+                when reveal.uniqueId().equals(REVEAL) ->
                     RequestCodec.encode(new Ping(Fields.of(1, Fields.of(1, height(reveal)))
                             .concat(Fields.of(2, ByteString.copyFromUtf8(reveal.chainId())))));
                 case Ping _ -> RequestCodec.encode(new RawBytes(ByteString.EMPTY), validatorAddress);

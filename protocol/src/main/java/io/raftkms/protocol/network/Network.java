@@ -1,6 +1,5 @@
 package io.raftkms.protocol.network;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrintableText;
@@ -17,6 +16,7 @@ import io.raftkms.protocol.signbytes.SignBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How the nodes of a network talk to a signer. The defaults describe upstream CometBFT, and each fork overrides what

@@ -1,8 +1,5 @@
 package io.raftkms.protocol.network;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.Fields;
@@ -13,6 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sei (sei-chain v6.6.2) signs as upstream does. Its proposals have fields 8 to 12, which are neither signed nor

@@ -51,7 +51,8 @@ public final class RequestLimits {
      */
     public static Optional<String> violation(PrivvalRequest request) {
         return switch (request) {
-            case SignVote(String chainId, Vote vote, _) -> firstOf(() -> ofChainId(chainId), () -> ofVote(vote));
+            case SignVote(String chainId, Vote vote, boolean _) ->
+                firstOf(() -> ofChainId(chainId), () -> ofVote(vote));
             case SignProposal(String chainId, Proposal proposal) ->
                 firstOf(() -> ofChainId(chainId), () -> ofProposal(proposal));
             case SignRawBytes sign -> ofChainId(sign.chainId());

@@ -3,9 +3,6 @@ package io.raftkms.protocol.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -18,6 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The shards that Horcrux 3.3.2 made of a throw-away key, and the only key file that they give. */
 class HorcruxShardFileTest {
@@ -101,7 +101,7 @@ class HorcruxShardFileTest {
     }
 
     private ObjectNode shard(int position) {
-        return vectors.get("shards").get(position).deepCopy();
+        return (ObjectNode) vectors.get("shards").get(position).deepCopy();
     }
 
     private static byte[] bytes(JsonNode json) throws Exception {

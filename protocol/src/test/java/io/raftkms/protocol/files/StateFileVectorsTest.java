@@ -2,7 +2,6 @@ package io.raftkms.protocol.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.SignatureVerifier;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Key and state files written by CometBFT at several stages. */
 class StateFileVectorsTest {

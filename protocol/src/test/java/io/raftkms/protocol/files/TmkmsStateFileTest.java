@@ -3,7 +3,6 @@ package io.raftkms.protocol.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -17,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class TmkmsStateFileTest {
     private static final JsonNode EXPECTED = Vectors.json("tmkms/expected.json");

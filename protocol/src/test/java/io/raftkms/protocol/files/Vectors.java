@@ -1,13 +1,13 @@
 package io.raftkms.protocol.files;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Recorded files of other programs, and their expected content. */
 final class Vectors {
@@ -28,11 +28,7 @@ final class Vectors {
     }
 
     static JsonNode json(byte[] content) {
-        try {
-            return JSON.readTree(content);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(content);
     }
 
     static Stream<JsonNode> elements(JsonNode list) {

@@ -3,7 +3,6 @@ package io.raftkms.protocol.network;
 import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.raftkms.protocol.Bls12381;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Replays {@code vectors/networks/NAME.json}, which every network must have: what the network's own client asked, what its own

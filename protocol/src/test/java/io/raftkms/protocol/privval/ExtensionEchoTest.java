@@ -45,7 +45,8 @@ class ExtensionEchoTest {
 
         for (int size : new int[] {0, 1, largest, largest + 1, LIMIT, 1_048_576}) {
             ByteBuffer framed = ByteBuffer.wrap(Delimited.frame(reply(size, 0, signed)));
-            byte[] body = new DelimitedReader(dialect.maxReplyBytes()).read(framed).orElseThrow();
+            byte[] body =
+                    new DelimitedReader(dialect.maxReplyBytes()).read(framed).orElseThrow();
 
             assertThat(((PrivvalReply.SignedVote) ReplyCodec.decode(body)).readBy(dialect))
                     .isEqualTo(signed.readBy(dialect));

@@ -5,7 +5,6 @@ import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static io.raftkms.protocol.signbytes.VectorFile.timestamp;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Recorded messages with their meaning: {@code messages.json} was recorded from CometBFT, {@code

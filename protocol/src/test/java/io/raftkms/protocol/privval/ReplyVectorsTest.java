@@ -7,12 +7,12 @@ import static io.raftkms.protocol.privval.MessageVectors.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class ReplyVectorsTest {
     private static final String RESPONSES = "io.raftkms.protocol.privval.MessageVectors#responses";

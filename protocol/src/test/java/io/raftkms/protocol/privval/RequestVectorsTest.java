@@ -6,7 +6,6 @@ import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class RequestVectorsTest {
     private static final String REQUESTS = "io.raftkms.protocol.privval.MessageVectors#requests";

@@ -7,7 +7,6 @@ import static io.raftkms.protocol.signbytes.VectorFile.toHex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Sign bytes and signatures: {@code signbytes.json} was recorded from CometBFT v0.38.26, {@code

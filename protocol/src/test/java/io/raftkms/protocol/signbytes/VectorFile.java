@@ -1,7 +1,5 @@
 package io.raftkms.protocol.signbytes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +8,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A JSON file with recorded CometBFT data in {@code vectors/}, and methods for the notations that these files share.

@@ -84,9 +84,10 @@ public final class ChainsFile {
     public static List<Chain> read(Path file) {
         return switch (ConfigurationFile.read(file, ChainsFile::tables)) {
             case ConfigurationReading.OfChains(List<Chain> chains) -> chains;
-            case ConfigurationReading.Invalid invalid -> throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Invalid invalid ->
+                throw new CommandException(Problem.failures(file, invalid.problems()));
             case ConfigurationReading.Valid _, ConfigurationReading.OfRelay _, ConfigurationReading.OfTmkms _ ->
-                    throw new IllegalStateException("not read as a file of chains");
+                throw new IllegalStateException("not read as a file of chains");
         };
     }
 

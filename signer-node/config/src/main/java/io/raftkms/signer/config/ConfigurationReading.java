@@ -1,12 +1,12 @@
 package io.raftkms.signer.config;
 
-import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.config.YubiHsmSettings.YubiHsmAccess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 
 /** The result of reading a configuration file. */
 public sealed interface ConfigurationReading {

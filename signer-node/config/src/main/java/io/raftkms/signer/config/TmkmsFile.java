@@ -94,9 +94,10 @@ public final class TmkmsFile {
                 file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading, toml)));
         return switch (read) {
             case ConfigurationReading.OfTmkms(TmkmsFile tmkms) -> tmkms;
-            case ConfigurationReading.Invalid invalid -> throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Invalid invalid ->
+                throw new CommandException(Problem.failures(file, invalid.problems()));
             case ConfigurationReading.Valid _, ConfigurationReading.OfRelay _, ConfigurationReading.OfChains _ ->
-                    throw new IllegalStateException("not read as a file of tmkms");
+                throw new IllegalStateException("not read as a file of tmkms");
         };
     }
 
@@ -161,7 +162,12 @@ public final class TmkmsFile {
             throw new CommandException(Problem.failures(file, reading.problems()));
         }
         return new Chain(
-                settings.orElseThrow(), reading.tmkmsStates().getFirst(), nodes, List.copyOf(maxHeights), files, devices);
+                settings.orElseThrow(),
+                reading.tmkmsStates().getFirst(),
+                nodes,
+                List.copyOf(maxHeights),
+                files,
+                devices);
     }
 
     /** A provider names chains in its own table, or in a list of keys. The name of that list differs by provider. */

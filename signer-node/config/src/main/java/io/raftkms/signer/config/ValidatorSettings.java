@@ -110,14 +110,14 @@ public record ValidatorSettings(
             place.problem(
                     MessageCode.CONFIGURATION_BAD_VALUE,
                     ValueTypes.quoted(text) + " " + ValidatorSettings.addressRefusal(text));
-        return address;
-    }
-    switch (address.get()) {
-        case ValidatorAddress.Unix(Path path) when !SocketPath.fits(path) ->
-                place.problem(MessageCode.SOCKET_PATH_TOO_LONG, SocketPath.tooLong(path));
-        case ValidatorAddress.Unix _ -> Placeholder.reportInPath(text.substring("unix://".length()), place);
-        case ValidatorAddress.Tcp _ -> Placeholder.reportInName(text, place);
-    }
+            return address;
+        }
+        switch (address.get()) {
+            case ValidatorAddress.Unix(Path path)
+            when !SocketPath.fits(path) -> place.problem(MessageCode.SOCKET_PATH_TOO_LONG, SocketPath.tooLong(path));
+            case ValidatorAddress.Unix _ -> Placeholder.reportInPath(text.substring("unix://".length()), place);
+            case ValidatorAddress.Tcp _ -> Placeholder.reportInName(text, place);
+        }
         return address;
     }
 

@@ -1,9 +1,9 @@
 package io.raftkms.signer.io;
 
 import org.jspecify.annotations.NullMarked;
-import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,11 +29,15 @@ public final class Json {
 
     /** Like {@link #LENIENT}, but refuses input beyond these limits. */
     public static JsonMapper lenientWithin(StreamReadConstraints limits) {
-        return builder(limits).disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+        return builder(limits)
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
     }
 
     private static JsonMapper.Builder builder(StreamReadConstraints limits) {
-        return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults().streamReadConstraints(limits).build())
+        return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
+                        .streamReadConstraints(limits)
+                        .build())
                 .configureForJackson2()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
     }

@@ -34,8 +34,8 @@ class SystemdTest {
     @ValueSource(strings = {"", "@"})
     void notifiesAtAPathAndAtAnAbstractName(String prefix) throws Exception {
         String socket = prefix + directory.resolve("notify");
-        int descriptor = (int) CFunction.of("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
-                .call((int) AF_UNIX, SOCK_DGRAM, 0);
+        int descriptor = (int)
+                CFunction.of("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT).call((int) AF_UNIX, SOCK_DGRAM, 0);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocateFrom(".." + socket.replace('@', '\0'));
             address.set(JAVA_SHORT_UNALIGNED, 0, AF_UNIX);
@@ -47,7 +47,9 @@ class SystemdTest {
             MemorySegment received = arena.allocate(64);
             long length = CFunction.of("recv", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT)
                     .call(descriptor, received, received.byteSize(), MSG_DONTWAIT);
-            assertThat(received.asSlice(0, length).toArray(JAVA_BYTE)).asString(UTF_8).isEqualTo("READY=1");
+            assertThat(received.asSlice(0, length).toArray(JAVA_BYTE))
+                    .asString(UTF_8)
+                    .isEqualTo("READY=1");
         } finally {
             CFunction.of("close", JAVA_INT, JAVA_INT).call(descriptor);
         }
@@ -56,14 +58,16 @@ class SystemdTest {
     @Test
     void namesTheErrorIfTheSocketIsMissing() {
         assertThatIOException()
-                .isThrownBy(() -> Systemd.Datagram.send(directory.resolve("missing").toString(), "READY=1"))
+                .isThrownBy(
+                        () -> Systemd.Datagram.send(directory.resolve("missing").toString(), "READY=1"))
                 .withMessage("cannot notify systemd: sendto failed with error 2");
     }
 
     @Test
     void refusesAnAddressThatIsTooLong() {
         assertThatIOException()
-                .isThrownBy(() -> Systemd.Datagram.send(directory.resolve("x".repeat(108)).toString(), "READY=1"))
+                .isThrownBy(() ->
+                        Systemd.Datagram.send(directory.resolve("x".repeat(108)).toString(), "READY=1"))
                 .withMessageEndingWith("is too long");
     }
 }

@@ -1,8 +1,5 @@
 package io.raftkms.consensus.storage;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;
@@ -10,9 +7,12 @@ import io.raftkms.consensus.storage.WatermarkFile.WatermarkLayout;
 import io.raftkms.consensus.storage.WatermarkFile.WatermarkSlot;
 import io.raftkms.consensus.tls.TlsDoor;
 import io.raftkms.signer.fuzz.Refusal;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives tests access to the readers of a data directory's files, for any bytes. It also corrects the checksums, since
@@ -87,7 +87,7 @@ public final class StoreDoor {
     private static JsonNode tree(byte[] bytes) {
         try {
             return JSON.readTree(bytes);
-        } catch (IOException noJson) {
+        } catch (JacksonException noJson) {
             return JSON.nullNode();
         }
     }

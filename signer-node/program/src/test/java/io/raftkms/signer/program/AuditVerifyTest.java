@@ -2,7 +2,6 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.raftkms.signer.home.audit.AuditAnchor;
 import io.raftkms.signer.home.audit.AuditHead;
 import io.raftkms.signer.home.audit.AuditLine;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** {@code audit verify} on a copy that has the first five of six lines. */
 @NullMarked

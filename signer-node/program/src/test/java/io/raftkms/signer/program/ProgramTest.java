@@ -2,7 +2,6 @@ package io.raftkms.signer.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import tools.jackson.databind.ObjectMapper;
 
 class ProgramTest {
     @TempDir

@@ -23,10 +23,8 @@ class CoreLibrariesTest {
     void coreHasNoLibraryOfTheWebTheCommandLineOrADevice() throws IOException {
         assertThat(libraries().keySet())
                 .contains("org.apache.ratis")
-                .noneMatch(group ->
-                        List.of("io.vertx", "info.picocli", "software.amazon", "com.google.auth")
-                                .stream()
-                                .anyMatch(group::startsWith));
+                .noneMatch(group -> List.of("io.vertx", "info.picocli", "software.amazon", "com.google.auth").stream()
+                        .anyMatch(group::startsWith));
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.raftkms.signer.simulator;
 
-import tools.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Something that a node requested or received.

@@ -1,6 +1,5 @@
 package io.raftkms.signer.simulator;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -15,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks an observation file after a run: no key may have signatures over different bytes for one height, round and

@@ -1,6 +1,5 @@
 package io.raftkms.signer.simulator;
 
-import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Locale;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Records everything that nodes requested and received, for an independent checker. The file consists of JSON lines.

@@ -107,7 +107,9 @@ public final class RawBytesLoad implements Load {
                     BenchReport.count(run, SigningOutcome.Invalid.class),
                     BenchReport.count(run, SigningOutcome.Lost.class),
                     BenchReport.latencies(run).get("all"),
-                    run.lost().isEmpty() ? null : run.lost().getFirst().outcome().why());
+                    run.lost().isEmpty()
+                            ? null
+                            : run.lost().getFirst().outcome().why());
         }
 
         @Override

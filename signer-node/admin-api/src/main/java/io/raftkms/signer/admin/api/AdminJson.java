@@ -1,20 +1,17 @@
 package io.raftkms.signer.admin.api;
 
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationFeature;
 
 /** The one JSON form of reports and admin calls: snake_case, absent values as null, unknown fields ignored. */
 public final class AdminJson {
@@ -25,8 +22,9 @@ public final class AdminJson {
     private static final int MAX_SAVED_TOKENS = 300_000;
 
     private static final ObjectReader SAVED = Json.lenientWithin(StreamReadConstraints.builder()
-                            .maxTokenCount(MAX_SAVED_TOKENS)
-                            .build()).reader();
+                    .maxTokenCount(MAX_SAVED_TOKENS)
+                    .build())
+            .reader();
 
     private AdminJson() {}
 

@@ -57,13 +57,16 @@ public record Wanted(Claim.NewMark claim, boolean takeOver) {
     @JsonValue
     Json json() {
         return switch (claim) {
-            case Claim.FromFiles(List<SignerFile> files, boolean mayRaise) -> new Json(takeOver, null, null, files, mayRaise, null);
+            case Claim.FromFiles(List<SignerFile> files, boolean mayRaise) ->
+                new Json(takeOver, null, null, files, mayRaise, null);
             case Claim.HigherMark higher ->
-                    new Json(takeOver, null, higher.at().map(LedgerReport.Mark::of).orElse(null), List.of(), true, null);
-            case Claim.ChainHeight height -> new Json(takeOver, null, null, List.of(), false, height.stated().orElse(null));
-            case Claim.FirstMark(Enrolment.NewChain chain) -> new Json(takeOver, chain.initialHeight(), null, List.of(), false, null);
+                new Json(takeOver, null, higher.at().map(LedgerReport.Mark::of).orElse(null), List.of(), true, null);
+            case Claim.ChainHeight height ->
+                new Json(takeOver, null, null, List.of(), false, height.stated().orElse(null));
+            case Claim.FirstMark(Enrolment.NewChain chain) ->
+                new Json(takeOver, chain.initialHeight(), null, List.of(), false, null);
             case Claim.FirstMark(Enrolment.Floor floor) ->
-                    new Json(takeOver, null, LedgerReport.Mark.of(floor.mark()), List.of(), false, null);
+                new Json(takeOver, null, LedgerReport.Mark.of(floor.mark()), List.of(), false, null);
         };
     }
 }

@@ -39,7 +39,9 @@ final class Concerns {
     /** For a problem that does not keep a chain from signing. */
     static Concern ofWarning(Problem warning, ClusterReport report) {
         boolean ofCertificate = warning.code() == MessageCode.CERTIFICATE_ENDS_SOON;
-        return ofCertificate && ExpiredCertificates.anyExpiresWithinAWeek(report) ? Concern.EXPIRING : ofWarning(warning);
+        return ofCertificate && ExpiredCertificates.anyExpiresWithinAWeek(report)
+                ? Concern.EXPIRING
+                : ofWarning(warning);
     }
 
     /** As above, as far as the warning alone tells. */

@@ -59,8 +59,7 @@ public final class KeyTable {
                         .put(member.name(), key.usable());
             }
             for (ShareFacts share : member.facts().shares()) {
-                shares.computeIfAbsent(share.publicKey(), _ -> new TreeMap<>())
-                        .put(member.name(), share);
+                shares.computeIfAbsent(share.publicKey(), _ -> new TreeMap<>()).put(member.name(), share);
             }
         }
         tested.forEach((key, passed) -> {

@@ -136,8 +136,7 @@ final class NetworkTroubles {
 
     private Optional<Need> ofChainId() {
         return Network.ofChainId(chain.id())
-                .filter(_ ->
-                        members.stream().allMatch(member -> setting(member).isEmpty()))
+                .filter(_ -> members.stream().allMatch(member -> setting(member).isEmpty()))
                 .map(network -> new Need(network, "its chain id belongs to " + network.title(), true));
     }
 

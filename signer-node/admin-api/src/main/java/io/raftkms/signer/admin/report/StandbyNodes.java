@@ -106,7 +106,9 @@ final class StandbyNodes {
                 .values()
                 .forEach(links -> fault(links)
                         .map(fault -> new Unfit(
-                                fault, relayOf(links.getFirst()), links.getFirst().nodeHost()))
+                                fault,
+                                relayOf(links.getFirst()),
+                                links.getFirst().nodeHost()))
                         .ifPresent(unfit::add));
         return unfit;
     }

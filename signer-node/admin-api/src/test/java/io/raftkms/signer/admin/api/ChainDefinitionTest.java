@@ -3,7 +3,6 @@ package io.raftkms.signer.admin.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a member accepts as the JSON of a definition, whoever has signed it. */
 class ChainDefinitionTest {

@@ -2,7 +2,6 @@ package io.raftkms.signer.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How a signed definition stores {@code stop_on_foreign_signature}. */
 @NullMarked

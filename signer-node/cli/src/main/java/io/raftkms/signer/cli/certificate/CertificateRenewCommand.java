@@ -124,7 +124,8 @@ final class CertificateRenewCommand extends BaseCommand {
         }
         Path file = environment.path(out);
         issued.writeTo(file);
-        String owner = CertificateSubject.of(issued.chain().getFirst()).commonName().orElseThrow();
+        String owner =
+                CertificateSubject.of(issued.chain().getFirst()).commonName().orElseThrow();
         result.print(
                 new Result(
                         file.toString(),

@@ -223,8 +223,8 @@ final class ChainOptions implements GivenSettings {
     private Optional<Network> networkOf(ChainDefinition chain) {
         Optional<Network> given = NetworkChoice.option(network);
         // Refuses a network in which the chain's key cannot work.
-        given.ifPresent(_ ->
-                NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
+        given.ifPresent(
+                _ -> NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
         return given.or(() -> noNetwork ? Optional.empty() : chain.namedNetwork());
     }
 

@@ -1,7 +1,5 @@
 package io.raftkms.signer.cli.keys;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
@@ -30,6 +28,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code softsign}, the parent of its subcommands. They throw {@link io.raftkms.signer.signing.keys.KeyFaultException} if
@@ -241,17 +241,17 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         private void exportShard() throws KeyFaultException {
-                print(
-                        "exported " + in + " into " + out
-                                + ". The share's number is the cosigner's shardID. Two signers"
-                                + " with the same key can double-sign. Before Horcrux gets the shard, run "
-                                + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
-                                + ", and import its state file on every cosigner",
-                        out,
-                        ShardExport.write(in, out));
-                }
+            print(
+                    "exported " + in + " into " + out
+                            + ". The share's number is the cosigner's shardID. Two signers"
+                            + " with the same key can double-sign. Before Horcrux gets the shard, run "
+                            + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
+                            + ", and import its state file on every cosigner",
+                    out,
+                    ShardExport.write(in, out));
+        }
 
-                private void exportKey() throws KeyFaultException {
+        private void exportKey() throws KeyFaultException {
             print(
                     "exported " + in + " into " + out
                             + ". Two signers with the same key can double-sign. Before you start the node, run "

@@ -1,22 +1,22 @@
 package io.raftkms.signer.cli.log;
 
-import io.raftkms.consensus.ledger.Command.Noop;
-import io.raftkms.consensus.ledger.Command.FinalizeUpgrade;
-import io.raftkms.consensus.ledger.Command.Resume;
-import io.raftkms.consensus.ledger.Command.Pause;
-import io.raftkms.consensus.ledger.Command.Unseal;
-import io.raftkms.consensus.ledger.Command.Seal;
-import io.raftkms.consensus.ledger.Command.Rotate;
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command.Confirm;
 import io.raftkms.consensus.ledger.Command.Define;
 import io.raftkms.consensus.ledger.Command.Distrust;
-import io.raftkms.consensus.ledger.Command.Confirm;
-import io.raftkms.consensus.ledger.Command.Lower;
-import io.raftkms.consensus.ledger.Command.Raise;
-import io.raftkms.consensus.ledger.Command.Return;
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command.Enrol;
+import io.raftkms.consensus.ledger.Command.FinalizeUpgrade;
 import io.raftkms.consensus.ledger.Command.Guess;
+import io.raftkms.consensus.ledger.Command.Lower;
+import io.raftkms.consensus.ledger.Command.Noop;
+import io.raftkms.consensus.ledger.Command.Pause;
+import io.raftkms.consensus.ledger.Command.Raise;
 import io.raftkms.consensus.ledger.Command.Reserve;
+import io.raftkms.consensus.ledger.Command.Resume;
+import io.raftkms.consensus.ledger.Command.Return;
+import io.raftkms.consensus.ledger.Command.Rotate;
+import io.raftkms.consensus.ledger.Command.Seal;
+import io.raftkms.consensus.ledger.Command.Unseal;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -205,7 +205,18 @@ public final class LogCommand extends CommandGroup {
                         yield of(entry, "enrol", enrol.key(), enrol.enrolment().mark(), null, detail);
                     }
                     case Noop _ -> plain(entry.at(), "noop", version, null);
-                    case Return _, Raise _, Lower _, Confirm _, Distrust _, Define _, Rotate _, Seal _, Unseal _, Pause _, Resume _, FinalizeUpgrade _ -> {
+                    case Return _,
+                            Raise _,
+                            Lower _,
+                            Confirm _,
+                            Distrust _,
+                            Define _,
+                            Rotate _,
+                            Seal _,
+                            Unseal _,
+                            Pause _,
+                            Resume _,
+                            FinalizeUpgrade _ -> {
                         String kind = command.getClass().getSimpleName().toLowerCase(Locale.ROOT);
                         yield plain(entry.at(), kind, version, command.toString());
                     }

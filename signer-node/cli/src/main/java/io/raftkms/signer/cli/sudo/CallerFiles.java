@@ -86,7 +86,23 @@ final class CallerFiles extends FileSystemProvider {
             case EXISTS -> throw new FileAlreadyExistsException(file);
             case NOT_EMPTY -> throw new DirectoryNotEmptyException(file);
             case NOT_A_DIRECTORY -> throw new NotDirectoryException(file);
-            case STAT, REAL_PATH, ACCESS, LIST, CREATE_DIRECTORY, DELETE, MOVE, OPEN, READ, WRITE, POSITION, SEEK, SIZE, FORCE, TRY_LOCK, CLOSE, FAILED -> throw new FileSystemException(file, null, answer.text());
+            case STAT,
+                    REAL_PATH,
+                    ACCESS,
+                    LIST,
+                    CREATE_DIRECTORY,
+                    DELETE,
+                    MOVE,
+                    OPEN,
+                    READ,
+                    WRITE,
+                    POSITION,
+                    SEEK,
+                    SIZE,
+                    FORCE,
+                    TRY_LOCK,
+                    CLOSE,
+                    FAILED -> throw new FileSystemException(file, null, answer.text());
         };
     }
 

@@ -45,7 +45,8 @@ public final class CoreDumps {
         // Almost every command gets here, and an exact call takes the least time to link.
         CFunction prctl = CFunction.of("prctl", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
         try {
-            return (int) prctl.link(Linker.Option.firstVariadicArg(1)).invokeExact(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) == 0;
+            return (int) prctl.link(Linker.Option.firstVariadicArg(1)).invokeExact(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L)
+                    == 0;
         } catch (LinkageError _) {
             return false;
         } catch (RuntimeException | Error e) {

@@ -207,7 +207,21 @@ public final class FileServer {
                         request.has(FileMessage.WRITES) ? forWriting(path, request) : forReading(path, follow));
                 return done(lastHandle);
             }
-            case READ, WRITE, POSITION, SEEK, SIZE, FORCE, TRY_LOCK, CLOSE, DONE, DECLINED, MISSING, EXISTS, NOT_EMPTY, NOT_A_DIRECTORY, FAILED -> throw new IOException("unknown request");
+            case READ,
+                    WRITE,
+                    POSITION,
+                    SEEK,
+                    SIZE,
+                    FORCE,
+                    TRY_LOCK,
+                    CLOSE,
+                    DONE,
+                    DECLINED,
+                    MISSING,
+                    EXISTS,
+                    NOT_EMPTY,
+                    NOT_A_DIRECTORY,
+                    FAILED -> throw new IOException("unknown request");
         }
         return done(0);
     }
@@ -244,7 +258,21 @@ public final class FileServer {
             case SEEK -> file.position(request.number());
             case FORCE -> file.force(true);
             case CLOSE -> open.remove(request.handle()).close();
-            case STAT, REAL_PATH, ACCESS, LIST, CREATE_DIRECTORY, DELETE, MOVE, OPEN, DONE, DECLINED, MISSING, EXISTS, NOT_EMPTY, NOT_A_DIRECTORY, FAILED -> throw new IOException("unknown request");
+            case STAT,
+                    REAL_PATH,
+                    ACCESS,
+                    LIST,
+                    CREATE_DIRECTORY,
+                    DELETE,
+                    MOVE,
+                    OPEN,
+                    DONE,
+                    DECLINED,
+                    MISSING,
+                    EXISTS,
+                    NOT_EMPTY,
+                    NOT_A_DIRECTORY,
+                    FAILED -> throw new IOException("unknown request");
         }
         return done(0);
     }

@@ -1,8 +1,5 @@
 package io.raftkms.signer.devices.cloud;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import com.google.auth.oauth2.GoogleCredentials;
 import com.google.auth.oauth2.ServiceAccountCredentials;
 import com.google.protobuf.ByteString;
@@ -31,6 +28,9 @@ import java.util.Base64;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32C;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An Ed25519 or secp256k1 key in Google Cloud KMS. Checksums cover the bytes to sign, the signature and the public key. */
 public final class GcpKmsDevice implements KeyDevice {

@@ -1,8 +1,5 @@
 package io.raftkms.signer.devices.cloud;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import com.google.auth.RequestMetadataCallback;
 import com.google.auth.oauth2.GoogleCredentials;
 import io.raftkms.consensus.DaemonThreads;
@@ -12,7 +9,6 @@ import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -29,6 +25,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Calls the REST interface of Google Cloud KMS for one key. Time limits cover the whole answer. */
 final class GcpService implements AutoCloseable {

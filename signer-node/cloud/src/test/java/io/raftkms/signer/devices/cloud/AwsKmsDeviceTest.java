@@ -3,8 +3,6 @@ package io.raftkms.signer.devices.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
@@ -36,6 +34,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Against a fake that answers as AWS KMS does, with fake credentials: nothing here asks any other host. */
 class AwsKmsDeviceTest {

@@ -3,8 +3,6 @@ package io.raftkms.signer.devices.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
@@ -43,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Against a fake that answers as Google Cloud KMS and the token server do. The credentials are always those of a file, so

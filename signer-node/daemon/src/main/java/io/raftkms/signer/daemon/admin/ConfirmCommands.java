@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.admin;
 
-import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -15,6 +14,7 @@ import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
+import io.raftkms.signer.marks.plan.Gate;
 import io.raftkms.signer.marks.plan.Plan;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
@@ -108,8 +108,9 @@ public final class ConfirmCommands implements RouteGroup {
         boolean confirmed = switch (plan) {
             case Plan.Done _ -> true;
             // After an alarm, the progress says what has paused the key.
-            case Plan.Refuse refuse -> throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
-                    .orElseGet(refuse::toException);
+            case Plan.Refuse refuse ->
+                throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
+                        .orElseGet(refuse::toException);
             case Plan.Wait _, Plan.Ask _, Gate.Cleared _ -> false;
         };
         return new ConfirmReport(

@@ -212,7 +212,8 @@ public final class ExportCommands implements RouteGroup {
                 .key(key)
                 .filter(KeyState::sealed)
                 .map(SealedFile::of)
-                .orElseThrow(() -> new CommandException(MessageCode.EXPORT_REFUSED, "the key was unsealed during the export"));
+                .orElseThrow(() ->
+                        new CommandException(MessageCode.EXPORT_REFUSED, "the key was unsealed during the export"));
     }
 
     private CompletableFuture<ExportReport> forNode(KeyId key, ExportFormat format, SealedFile file, boolean already) {

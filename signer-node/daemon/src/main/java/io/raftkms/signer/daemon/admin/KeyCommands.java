@@ -29,8 +29,7 @@ public final class KeyCommands implements RouteGroup {
                     router,
                     AdminRoute.DELETE_KEY,
                     request -> CompletableFuture.supplyAsync(() -> delete.apply(request), blocking));
-            AdminRoutes.post(
-                    router, AdminRoute.ENCRYPT_KEYS, _ -> CompletableFuture.supplyAsync(encrypt, blocking));
+            AdminRoutes.post(router, AdminRoute.ENCRYPT_KEYS, _ -> CompletableFuture.supplyAsync(encrypt, blocking));
         };
     }
 

@@ -285,7 +285,7 @@ public final class LedgerCommands implements RouteGroup {
             case Submission.NoOutcome none -> {
                 if (none.neverAppended()) {
                     requireLeader(); // a handover may have begun since the command was checked
-                        }
+                }
                 throw new CommandException(MessageCode.OUTCOME_UNKNOWN, none.reason());
             }
         });

@@ -146,7 +146,14 @@ final class PreviousRelease {
                     HeightRoundStep at = enrolment.mark();
                     EnrolRequest request = switch (enrolment) {
                         case Enrolment.NewChain(long initialHeight) -> EnrolRequest.newChain(id, key, initialHeight);
-                        case Enrolment.Floor _ -> new EnrolRequest(id, key, null, at.height(), at.round(), at.step().toString());
+                        case Enrolment.Floor _ ->
+                            new EnrolRequest(
+                                    id,
+                                    key,
+                                    null,
+                                    at.height(),
+                                    at.round(),
+                                    at.step().toString());
                     };
                     enrolled = CommandForwarding.ask(member, leader, AdminRoute.INIT, request, LIMIT);
                 }

@@ -183,7 +183,8 @@ public record ReturningChains(
             switch (RecoveryRule.plan(facts, chain)) {
                 case Gate.Cleared cleared -> {
                     // A read takes time, and a pause that came meanwhile must not be lifted.
-                    if (RecoveryRule.plan(facts(key), chain) instanceof Gate.Cleared again && again.commands().equals(cleared.commands())) {
+                    if (RecoveryRule.plan(facts(key), chain) instanceof Gate.Cleared again
+                            && again.commands().equals(cleared.commands())) {
                         submit(facts.old().key(), again);
                     }
                 }

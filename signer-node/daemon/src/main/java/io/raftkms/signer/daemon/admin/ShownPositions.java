@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.admin;
 
-import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.core.JacksonException;
 
 /**
  * Remembers the highest {@link ShownPosition} of each key. The Raft log has no entry for a key that is not enrolled, so

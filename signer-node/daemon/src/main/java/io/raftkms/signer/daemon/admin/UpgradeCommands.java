@@ -128,8 +128,7 @@ public final class UpgradeCommands implements RouteGroup {
                     .map(this::ask)
                     .toList();
             return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                    .thenApply(
-                            _ -> asked.stream().map(CompletableFuture::join).toList());
+                    .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
         }
 
         /**

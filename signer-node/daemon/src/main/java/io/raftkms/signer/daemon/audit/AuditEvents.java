@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.audit;
 
-import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.ledger.Answer;
@@ -42,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Turns what happens on a member into lines of the chain. Only the thread that writes them builds their text. An event
@@ -90,7 +90,8 @@ final class AuditEvents {
             }
             switch (command) {
                 case Command.Noop _ -> {}
-                case Command.Reserve reserve when answer instanceof Answer.Decided(Decision decision) -> {
+                case Command.Reserve reserve
+                when answer instanceof Answer.Decided(Decision decision) -> {
                     Reservation asked = reserve.reservation();
                     position(fields, asked.at());
                     decision(fields, decision);
@@ -123,8 +124,16 @@ final class AuditEvents {
                     fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
                     chain.append("applied", withTextAndEntry(fields, entry, answer));
                 }
-                case Command.Reserve _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Seal _, Command.Unseal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ ->
-                        chain.append("applied", withTextAndEntry(fields, entry, answer));
+                case Command.Reserve _,
+                        Command.Raise _,
+                        Command.Lower _,
+                        Command.Confirm _,
+                        Command.Distrust _,
+                        Command.Seal _,
+                        Command.Unseal _,
+                        Command.Pause _,
+                        Command.Resume _,
+                        Command.FinalizeUpgrade _ -> chain.append("applied", withTextAndEntry(fields, entry, answer));
             }
         };
     }
@@ -135,7 +144,8 @@ final class AuditEvents {
     }
 
     private static ObjectNode withEntry(ObjectNode fields, Entry entry, Answer answer) {
-        return fields.put("answer", text(plain(answer))).put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
+        return fields.put("answer", text(plain(answer)))
+                .put("entry", HexFormat.of().formatHex(CommandCodec.encode(entry)));
     }
 
     /** As text, without the object identities that some texts contain. */
@@ -393,9 +403,13 @@ final class AuditEvents {
         static Optional<Proposed> of(ByteString signBytes) {
             return CanonicalMessage.parse(signBytes).flatMap(message -> switch (message) {
                 case CanonicalVote vote ->
-                        Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
-                case CanonicalProposal proposal -> Optional.of(new Proposed(
-                        proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound()), proposal.blobId()));
+                    Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
+                case CanonicalProposal proposal ->
+                    Optional.of(new Proposed(
+                            proposal.blockId(),
+                            proposal.timestamp(),
+                            OptionalLong.of(proposal.polRound()),
+                            proposal.blobId()));
                 case CanonicalMessage.CanonicalExtension _ -> Optional.empty();
             });
         }
@@ -480,9 +494,10 @@ final class AuditEvents {
         switch (decision) {
             case Decision.Reserve _ -> to.put("decision", "reserve");
             case Decision.Reuse _ -> to.put("decision", "reuse");
-            case Decision.Refuse(RefusalReason reason, HeightRoundStep last) -> to.put("decision", "refuse")
-                    .put("reason", reason.name().toLowerCase(Locale.ROOT))
-                    .put("last", last.toString());
+            case Decision.Refuse(RefusalReason reason, HeightRoundStep last) ->
+                to.put("decision", "refuse")
+                        .put("reason", reason.name().toLowerCase(Locale.ROOT))
+                        .put("last", last.toString());
         }
     }
 
@@ -509,7 +524,10 @@ final class AuditEvents {
                 int type = vote.messageType();
                 Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
                 yield asked(
-                        vote.height(), vote.round(), type == step.messageType() ? step.toString() : "type " + type, vote.blockId());
+                        vote.height(),
+                        vote.round(),
+                        type == step.messageType() ? step.toString() : "type " + type,
+                        vote.blockId());
             }
             case PrivvalRequest.SignProposal asked -> {
                 Proposal proposal = asked.proposal();

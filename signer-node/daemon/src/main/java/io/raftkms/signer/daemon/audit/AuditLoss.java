@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.audit;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ProblemKind;
@@ -11,6 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A line which records that written lines are gone, or that the member could not check this. Nobody can repair such a

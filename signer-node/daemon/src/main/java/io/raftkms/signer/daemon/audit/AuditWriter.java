@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.audit;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.daemon.audit.AuditLog.AuditOwner;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds lines to the chain and makes them durable. Used by one thread. After an {@link IOException} it is unknown what

@@ -212,8 +212,7 @@ public final class PeerCalls {
             Marker.beforeBody("held-keys "),
             jsonObject(AskedKeys.class),
             json(HeldKeys.class),
-            Right.voterWithKeys(
-                    _ -> new HeldKeys(List.of(), false, "it accepts keys only from a voter with keys")),
+            Right.voterWithKeys(_ -> new HeldKeys(List.of(), false, "it accepts keys only from a voter with keys")),
             new HeldKeys(List.of(), false, "it cannot read the request"));
 
     /** Gives a member keys. No call fetches a key. */

@@ -71,7 +71,8 @@ final class LedgerCalls {
         try {
             return switch (member.submit(command).get(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 case Submission.Applied applied -> applied.answer();
-                case Submission.NoOutcome none -> throw new IOException("the cluster did not confirm an entry: " + none.reason());
+                case Submission.NoOutcome none ->
+                    throw new IOException("the cluster did not confirm an entry: " + none.reason());
             };
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the cluster did not confirm an entry in time", e);

@@ -305,12 +305,18 @@ final class MarkConfirmation {
         var outcome =
                 ConfirmationRule.decide(state, witnessedAttempt(), block, List.of(sighting.vote()), clock.instant());
         return switch (outcome) {
-            case ConfirmationRule.Alarm alarm when !state.pausedForSecondSigner() ->
-                    complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
-            // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes.
-            case ConfirmationRule.Raise raise when state.lowering().isEmpty() ->
-                    complete ? Optional.of(raiseToChain(raise)) : judgeWithCompleteLedger(sighting);
-            case ConfirmationRule.Alarm _, ConfirmationRule.Raise _, ConfirmationRule.Confirm _, ConfirmationRule.Wait _ -> Optional.empty();
+            case ConfirmationRule.Alarm alarm
+            when !state.pausedForSecondSigner() ->
+                complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
+            // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own
+            // votes.
+            case ConfirmationRule.Raise raise
+            when state.lowering().isEmpty() ->
+                complete ? Optional.of(raiseToChain(raise)) : judgeWithCompleteLedger(sighting);
+            case ConfirmationRule.Alarm _,
+                    ConfirmationRule.Raise _,
+                    ConfirmationRule.Confirm _,
+                    ConfirmationRule.Wait _ -> Optional.empty();
         };
     }
 

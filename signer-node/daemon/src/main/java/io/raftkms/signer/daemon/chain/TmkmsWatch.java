@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -30,6 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * Pauses a key if tmkms signs with it after the takeover. A single member dials the same port as tmkms did, so a tmkms

@@ -146,8 +146,7 @@ final class VoteCheck {
     /** @param behind describes a node whose newest block is too old */
     void searchBelow(long next, ChainRpc node, LongFunction<String> behind) throws IOException, InterruptedException {
         for (WatchedKey key : keys()) {
-            OlderBlocks older =
-                    searches.computeIfAbsent(key.key(), _ -> new OlderBlocks(key, next, shared.nanoTime()));
+            OlderBlocks older = searches.computeIfAbsent(key.key(), _ -> new OlderBlocks(key, next, shared.nanoTime()));
             if (older.isDue()) {
                 ChainSignatures.Search search = older.search(node);
                 long height = search.highest().map(HeightRoundStep::height).orElse(0L);

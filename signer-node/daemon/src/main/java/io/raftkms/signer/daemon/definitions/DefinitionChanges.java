@@ -172,7 +172,8 @@ final class DefinitionChanges {
     private static CommandException unconfirmed(List<Signed> open) {
         return new CommandException(
                 MessageCode.OUTCOME_UNKNOWN,
-                "no leader has confirmed the definition " + open.getFirst().change().name()
+                "no leader has confirmed the definition "
+                        + open.getFirst().change().name()
                         + (open.size() > 1 ? " and " + (open.size() - 1) + " more" : "") + " in time");
     }
 }

@@ -187,12 +187,11 @@ public final class KeyEncryption {
             writer = writer == null ? pushed.writer() : writer;
             return writer.lockOf(file.isShare());
         }
-        return passphrases.lock(
-                passphraseFile, salts.computeIfAbsent(new Group(passphraseFile, file.isShare()), _ -> {
-                    byte[] salt = new byte[SALT_BYTES];
-                    random.nextBytes(salt);
-                    return ByteString.copyFrom(salt);
-                }));
+        return passphrases.lock(passphraseFile, salts.computeIfAbsent(new Group(passphraseFile, file.isShare()), _ -> {
+            byte[] salt = new byte[SALT_BYTES];
+            random.nextBytes(salt);
+            return ByteString.copyFrom(salt);
+        }));
     }
 
     private void encrypt(StoredKey file) throws KeyFaultException, IOException {

@@ -342,8 +342,7 @@ public final class KeySender {
                                 + e.getMessage());
                     }
                 }
-                outcomes.add(
-                        deliver(delivery, gifts).whenComplete((_, _) -> gifts.forEach(KeyPayload::wipe)));
+                outcomes.add(deliver(delivery, gifts).whenComplete((_, _) -> gifts.forEach(KeyPayload::wipe)));
             }
         }
         return all(outcomes).thenApply(refusals -> {

@@ -158,7 +158,9 @@ public final class LeadershipLoop {
         }
         switch (event) {
             case Event.Counted _, Event.Precommit _ ->
-                    awaited = decision instanceof Decision.AwaitPrecommit await ? Optional.of(await.busiest()) : Optional.empty();
+                awaited = decision instanceof Decision.AwaitPrecommit await
+                        ? Optional.of(await.busiest())
+                        : Optional.empty();
             case Event.Tick _, Event.Found _, Event.MoreKeys _ -> {}
         }
         return decision;
@@ -211,10 +213,14 @@ public final class LeadershipLoop {
 
     private void move(Decision.Move move) {
         switch (move.cause()) {
-            case NO_NODE -> LOG.warn(
-                    "the leader cannot reach any validator node; transferring leadership to {}", move.to().name());
+            case NO_NODE ->
+                LOG.warn(
+                        "the leader cannot reach any validator node; transferring leadership to {}",
+                        move.to().name());
             case REQUESTS -> {
-                LOG.info("most requests arrive on the links of {}; transferring leadership to it", move.to().name());
+                LOG.info(
+                        "most requests arrive on the links of {}; transferring leadership to it",
+                        move.to().name());
                 placement.followsRequests();
             }
             case KEYS, WITNESS, UNFIT, NOT_CALLED -> {}

@@ -267,8 +267,7 @@ final class LeadershipPolicy {
             return STAY;
         }
         if (more.elsewhere().isEmpty()) {
-            boolean mayWait =
-                    own.failing().keySet().stream().anyMatch(key -> waitsFor(key, own, tenure, _ -> true));
+            boolean mayWait = own.failing().keySet().stream().anyMatch(key -> waitsFor(key, own, tenure, _ -> true));
             return mayWait ? new Decision.AskWhoSigns() : move;
         }
         boolean helps = more.elsewhere().get().entrySet().stream()

@@ -12,7 +12,6 @@ import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.LogLevel;
 import io.raftkms.signer.config.LogSettings;

@@ -15,7 +15,6 @@ import io.raftkms.signer.admin.api.KeyDeletionRequest;
 import io.raftkms.signer.admin.api.KeyEncryptionReport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.daemon.admin.KeyCommands;
 import io.raftkms.signer.daemon.admin.RouteGroup;
@@ -106,12 +105,9 @@ final class StoredKeyCommands {
     private static VerifiedKey testedKey(UnusedForm form) {
         VerifiedKey key = form.inUse();
         Optional<String> fault = form.isShare()
-                ? key.selfTest(TEST)
-                        .thenApply(_ -> key.trouble(Duration.ZERO))
-                        .join()
+                ? key.selfTest(TEST).thenApply(_ -> key.trouble(Duration.ZERO)).join()
                 : key.signTestMessage(TEST)
-                        .handle((_, failure) ->
-                                Optional.ofNullable(failure).map(PlainCause::of))
+                        .handle((_, failure) -> Optional.ofNullable(failure).map(PlainCause::of))
                         .join();
         if (fault.isPresent()) {
             throw new CommandException(

@@ -364,8 +364,8 @@ final class ChainRecorder {
         if (!all && !(due && sources.mayAsk())) {
             return;
         }
-        long from =
-                Objects.requireNonNullElse(earlier.peekFirst(), blocks.getFirst()).height();
+        long from = Objects.requireNonNullElse(earlier.peekFirst(), blocks.getFirst())
+                .height();
         long sinceMs = rolledBackMs.isPresent() ? rolledBackMs.getAsLong() + readOffsetMs : Long.MIN_VALUE;
         MissEvidence evidence = new MissEvidence(sources.observe(from), sinceMs);
         askedMs = nowMs.getAsLong();

@@ -75,8 +75,7 @@ final class JournalStore {
     }
 
     private Chain chain(String id) {
-        return chains.computeIfAbsent(
-                id, _ -> new Chain(new LinkedHashMap<>(), new ArrayDeque<>(), new Timeline()));
+        return chains.computeIfAbsent(id, _ -> new Chain(new LinkedHashMap<>(), new ArrayDeque<>(), new Timeline()));
     }
 
     private static <T> void keep(Deque<T> kept, T newest, int most) {
@@ -122,8 +121,9 @@ final class JournalStore {
                 Stream.concat(
                                 chain.delays().stream(),
                                 ofProcesses.values().stream().flatMap(Deque::stream))
-                        .filter(one ->
-                                !wanted.isEmpty() && one.toMs() >= wanted.getFirst().arrivedMs() && one.fromMs() <= untilMs)
+                        .filter(one -> !wanted.isEmpty()
+                                && one.toMs() >= wanted.getFirst().arrivedMs()
+                                && one.fromMs() <= untilMs)
                         .toList());
     }
 }

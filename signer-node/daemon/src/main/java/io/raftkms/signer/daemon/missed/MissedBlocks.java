@@ -182,7 +182,8 @@ public final class MissedBlocks {
                     SharedRecord.Collected all = shared.collect(chainId, asked.orElse(HeightRange.ALL));
                     BlockRecord record = all.record();
                     Optional<HeightRange> heights = asked.or(() -> record.last()
-                            .map(last -> new HeightRange(record.pages().getFirst().from(), last.to())));
+                            .map(last ->
+                                    new HeightRange(record.pages().getFirst().from(), last.to())));
                     return new MissedReport(
                             chainId,
                             !readers.sources(chainId).isEmpty(),

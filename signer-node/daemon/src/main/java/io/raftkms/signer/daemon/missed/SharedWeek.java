@@ -110,8 +110,7 @@ final class SharedWeek {
                 DaemonThreads.named("missed-week"),
                 new ThreadPoolExecutor.DiscardPolicy());
         calls.serve(
-                PeerCalls.STRETCHES,
-                (_, question) -> CompletableFuture.supplyAsync(() -> answer(question), thread));
+                PeerCalls.STRETCHES, (_, question) -> CompletableFuture.supplyAsync(() -> answer(question), thread));
     }
 
     /** @param silent the names of members that are not worth waiting for */

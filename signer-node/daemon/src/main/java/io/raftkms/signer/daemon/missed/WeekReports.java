@@ -123,7 +123,8 @@ final class WeekReports {
                     state,
                     stretches.isEmpty()
                             ? null
-                            : Incidents.time(Math.max(sinceMs, stretches.getFirst().startMs())),
+                            : Incidents.time(
+                                    Math.max(sinceMs, stretches.getFirst().startMs())),
                     stretches.stream().mapToLong(Stretch::voted).sum(),
                     stretches.stream().mapToLong(Stretch::missed).sum(),
                     runs.stream().mapToLong(MissRun::proposals).sum(),

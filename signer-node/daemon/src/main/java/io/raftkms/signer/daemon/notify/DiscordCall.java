@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.notify;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.net.URI;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Executes a Discord webhook (https://discord.com/developers/docs/resources/webhook#execute-webhook). Discord has no plain

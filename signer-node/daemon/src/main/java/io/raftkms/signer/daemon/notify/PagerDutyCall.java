@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.notify;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
@@ -8,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An alert event of PagerDuty's Events API v2 (https://developer.pagerduty.com/docs/send-alert-event). All events of an

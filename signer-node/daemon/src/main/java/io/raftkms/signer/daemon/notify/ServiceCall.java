@@ -2,12 +2,12 @@ package io.raftkms.signer.daemon.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** One request in the form of a service, and the meaning of its answers. {@link Courier} knows what all services share. */
 @NullMarked

@@ -1,12 +1,12 @@
 package io.raftkms.signer.daemon.notify;
 
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Posts to an incoming webhook of Slack (https://docs.slack.dev/messaging/sending-messages-using-incoming-webhooks). The

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.notify;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.net.URI;
@@ -8,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The method {@code sendMessage} of Telegram's Bot API (https://core.telegram.org/bots/api#sendmessage).

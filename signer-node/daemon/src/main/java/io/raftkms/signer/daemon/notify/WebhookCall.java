@@ -2,7 +2,6 @@ package io.raftkms.signer.daemon.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.config.NotifyTarget;
@@ -13,6 +12,7 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The body of Alertmanager's webhook, version 4, with one alert

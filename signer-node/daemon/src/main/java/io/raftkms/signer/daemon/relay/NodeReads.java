@@ -85,8 +85,7 @@ final class NodeReads {
         }
         CompletableFuture<Void> waited =
                 new CompletableFuture<Void>().completeOnTimeout(null, learning.toNanos(), TimeUnit.NANOSECONDS);
-        return waited.applyToEither(now.replaced(), _ -> known)
-                .thenComposeAsync(then -> answer(asked, then), executor);
+        return waited.applyToEither(now.replaced(), _ -> known).thenComposeAsync(then -> answer(asked, then), executor);
     }
 
     private CompletableFuture<RpcReply> answer(Asked asked, Known now) {

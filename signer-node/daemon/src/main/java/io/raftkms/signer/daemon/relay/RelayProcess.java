@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.relay;
 
-import java.util.function.Function;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
@@ -25,7 +24,6 @@ import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -77,6 +75,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -361,7 +360,9 @@ public final class RelayProcess implements AutoCloseable {
         }
         Function<List<Problem>, CommandException> refusal =
                 problems -> new CommandException(Problem.failures(configuration.file(), problems));
-        RelayConfiguration next = ConfigurationFile.readRelay(configuration.file()).requireRelay(refusal).configuration();
+        RelayConfiguration next = ConfigurationFile.readRelay(configuration.file())
+                .requireRelay(refusal)
+                .configuration();
         List<Problem> mistakes = next.mistakes();
         if (!mistakes.isEmpty()) {
             throw refusal.apply(mistakes);

@@ -299,8 +299,7 @@ public final class ClusterView {
 
     private void askAgain(GroupStatus group, MemberFacts own) {
         if (asking.compareAndSet(false, true)) {
-            CompletableFuture<?> unused =
-                    askAndRemember(group, () -> own).whenComplete((_, _) -> asking.set(false));
+            CompletableFuture<?> unused = askAndRemember(group, () -> own).whenComplete((_, _) -> asking.set(false));
         }
     }
 

@@ -2,7 +2,6 @@ package io.raftkms.signer.daemon.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Answer;
@@ -42,6 +41,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Lines about events that have no log entry: signatures for a link, and answers without a commit or without a

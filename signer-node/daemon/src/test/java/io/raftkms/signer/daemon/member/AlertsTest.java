@@ -1,12 +1,12 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.consensus.message.Verdict;
 import static io.raftkms.signer.daemon.member.ScrapedCluster.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.Project;
 import io.raftkms.signer.admin.report.ChainState;
@@ -210,7 +210,12 @@ class AlertsTest {
                         "RaftkmsPausedForSecondSigner",
                         "resume",
                         one -> pause(one, true)),
-                without("a chain in a file awaits its takeover", ChainState.NOT_ENROLLED, "RaftkmsChainDown", "take-over", _ -> {}),
+                without(
+                        "a chain in a file awaits its takeover",
+                        ChainState.NOT_ENROLLED,
+                        "RaftkmsChainDown",
+                        "take-over",
+                        _ -> {}),
                 without(
                         "the chain is forgotten after a recovery",
                         ChainState.NOT_ENROLLED,

@@ -1,9 +1,9 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.consensus.message.Verdict;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;

@@ -2,7 +2,6 @@ package io.raftkms.signer.daemon.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.Project;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Whoever is woken by a critical alert must find its cause in the shipped Grafana dashboard. */
 class DashboardTest {
@@ -88,7 +88,9 @@ class DashboardTest {
                     assertThat(panel.at("/options/colorMode").asString())
                             .as(title)
                             .isIn("background", "value");
-                    assertThat(panel.at("/options/textMode").asString()).as(title).isIn("value", "value_and_name");
+                    assertThat(panel.at("/options/textMode").asString())
+                            .as(title)
+                            .isIn("value", "value_and_name");
                 });
     }
 

@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.config.NotifyTarget;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The exact requests, and answers that are written byte by byte. */
 class CourierWireTest {
@@ -210,7 +210,8 @@ class CourierWireTest {
     @Test
     void pagerDutyGetsTheSeverityOfTheIncident() throws Exception {
         assertThat(sent(pagerDuty(), OPENED).at("/payload/severity").asString()).isEqualTo("critical");
-        assertThat(sent(pagerDuty(), WARNING).at("/payload/severity").asString()).isEqualTo("warning");
+        assertThat(sent(pagerDuty(), WARNING).at("/payload/severity").asString())
+                .isEqualTo("warning");
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.raftkms.signer.daemon.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -23,6 +21,9 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One server on 127.0.0.1 that stands in for {@code telegram}, {@code discord}, {@code slack}, {@code pagerduty}, {@code
@@ -432,7 +433,7 @@ public final class StandInServices implements AutoCloseable {
     private static JsonNode json(byte[] body) throws Violation {
         try {
             return JSON.readTree(body);
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             throw new Violation(400, "the body is not JSON");
         }
     }

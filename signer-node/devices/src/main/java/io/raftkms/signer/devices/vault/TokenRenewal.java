@@ -1,6 +1,5 @@
 package io.raftkms.signer.devices.vault;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.RepeatedFailures;
 import io.raftkms.protocol.files.Passphrase;
@@ -21,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keeps a valid token at hand. When half of its time is over, it takes the token that an agent has put into the file in

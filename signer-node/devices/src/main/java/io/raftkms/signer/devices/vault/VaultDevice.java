@@ -1,6 +1,5 @@
 package io.raftkms.signer.devices.vault;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** A key in the transit engine of Vault or OpenBao, by their HTTP API. */
 public final class VaultDevice implements KeyDevice {

@@ -1,8 +1,5 @@
 package io.raftkms.signer.devices.vault;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
@@ -10,7 +7,6 @@ import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.SecretFile;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +22,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Calls the HTTP API of a server. The limits on time and size cover the whole call, from the connection to the last

@@ -1,7 +1,5 @@
 package io.raftkms.signer.home.audit;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
 import java.io.BufferedInputStream;
@@ -23,6 +21,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One line of the chain: a JSON object on one line, whose last field is the hash of everything before it.
@@ -162,7 +162,8 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
     public String summary() {
         ObjectNode own = fields.deepCopy().without(List.of("seq", "prev", "time", "upto", "kind"));
         StringBuilder text = new StringBuilder(head.seq() + " " + time + " " + kind);
-        own.properties().forEach(field -> text.append(' ')
+        own.properties()
+                .forEach(field -> text.append(' ')
                         .append(field.getKey())
                         .append('=')
                         .append(field.getValue().isString() ? field.getValue().asString("") : field.getValue()));

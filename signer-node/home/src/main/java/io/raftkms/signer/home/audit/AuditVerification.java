@@ -1,11 +1,11 @@
 package io.raftkms.signer.home.audit;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.signer.home.audit.AuditLine.AuditFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// Reads a whole chain and finds every line that does not belong there.
 ///

@@ -1,6 +1,5 @@
 package io.raftkms.signer.home.definitions;
 
-import tools.jackson.core.JacksonException;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.io.Json;
@@ -9,6 +8,7 @@ import io.raftkms.signer.marks.export.StatementSigner;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
 
 /** A definition with an intact signature. Whether its signer may define anything is for {@link DefinitionTrust} to say. */
 public record SignedDefinition(ByteString bytes, SignedStatement envelope, DefinitionStatement statement) {

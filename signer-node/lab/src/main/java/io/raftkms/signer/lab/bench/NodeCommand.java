@@ -48,7 +48,8 @@ public abstract class NodeCommand extends BaseCommand {
                 InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());
                 if (resolved.isUnresolved()) {
                     throw new CommandException(
-                            MessageCode.ADDRESS_UNUSABLE, "cannot listen on " + given + ": the host name cannot be resolved");
+                            MessageCode.ADDRESS_UNUSABLE,
+                            "cannot listen on " + given + ": the host name cannot be resolved");
                 }
                 yield resolved;
             }

@@ -185,7 +185,8 @@ public final class DemoCluster implements AutoCloseable {
 
     private AdminClient client(String name) {
         ConfigurationReading.Valid valid = ConfigurationFile.read(home(name))
-                .requireMember(_ -> new IllegalStateException("the demo wrote an invalid configuration: " + home(name)));
+                .requireMember(
+                        _ -> new IllegalStateException("the demo wrote an invalid configuration: " + home(name)));
         return new AdminClient(valid.configuration().admin().socket());
     }
 

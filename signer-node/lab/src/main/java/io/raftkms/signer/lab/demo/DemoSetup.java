@@ -1,20 +1,18 @@
 package io.raftkms.signer.lab.demo;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.operator.host.MemberProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** Gives a running demo cluster its relay and its chain, with the commands that an operator would use. */
 final class DemoSetup {

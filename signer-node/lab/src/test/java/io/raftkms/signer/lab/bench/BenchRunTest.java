@@ -2,8 +2,6 @@ package io.raftkms.signer.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.lab.bench.BenchCommand.BenchRun;
 import io.raftkms.signer.lab.bench.BenchCommand.Progress;
@@ -33,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("slow")
 class BenchRunTest {

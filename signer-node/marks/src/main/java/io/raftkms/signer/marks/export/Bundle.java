@@ -1,11 +1,9 @@
 package io.raftkms.signer.marks.export;
 
-import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.io.Json;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,13 +1,11 @@
 package io.raftkms.signer.marks.export;
 
-import tools.jackson.core.JacksonException;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.NotTextException;
 import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.io.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -24,6 +22,7 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 
 /**
  * A statement of a member as two lines: the statement, and a {@link Seal} with a signature over the bytes of the first

@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.origin;
 
-import tools.jackson.core.JacksonException;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
 
 /**
  * Says in a home that its cluster takes over keys from another one, whose marks are in a file that was made with the

@@ -1,8 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
-import tools.jackson.core.JsonGenerator;
 import io.raftkms.protocol.network.Network;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -11,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The last prevote and the last precommit of each validator in a consensus state. A mark depends only on the highest vote,
@@ -94,13 +93,13 @@ final class LastVotes {
         int values = prevotes.size() + precommits.size() + 5;
         out.writeStartArray();
         out.writeStartObject();
-        out.writeArrayFieldStart(PREVOTES);
+        out.writeArrayPropertyStart(PREVOTES);
         if (unknown.isPresent()) {
             out.writeString(unknown.get());
         }
         move(prevotes, out);
         out.writeEndArray();
-        out.writeArrayFieldStart(PRECOMMITS);
+        out.writeArrayPropertyStart(PRECOMMITS);
         move(precommits, out);
         out.writeEndArray();
         out.writeEndObject();

@@ -1,12 +1,5 @@
 package io.raftkms.signer.marks.rpc;
 
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.network.Network;
@@ -33,6 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}. The answer of a
@@ -62,11 +59,11 @@ record NodeAnswer(JsonNode result) {
 
     /** Reads only an answer that is within all limits of the filter, and too small to wait for its turn. */
     private static final JsonMapper SMALL = Json.lenientWithin(StreamReadConstraints.builder()
-                    .maxTokenCount(LargeAnswers.VALUES)
-                    .maxNestingDepth(AnswerFilter.MAX_DEPTH)
-                    .maxStringLength(AnswerFilter.MAX_TOKEN)
-                    .maxNameLength(MAX_NAME_CHARS)
-                    .build());
+            .maxTokenCount(LargeAnswers.VALUES)
+            .maxNestingDepth(AnswerFilter.MAX_DEPTH)
+            .maxStringLength(AnswerFilter.MAX_TOKEN)
+            .maxNameLength(MAX_NAME_CHARS)
+            .build());
 
     /** Takes from an answer what is needed, so that the answer itself is not held. */
     interface Reading<T> {

@@ -153,11 +153,7 @@ final class NodeHttp {
             if (body.isDone()) {
                 return;
             }
-            try {
-                body.complete(new RpcReply(status, filter.finish()));
-            } catch (IOException e) {
-                body.completeExceptionally(e);
-            }
+            body.complete(new RpcReply(status, filter.finish()));
         }
     }
 }

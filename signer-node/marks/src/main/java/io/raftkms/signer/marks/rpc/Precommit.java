@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.rpc;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -13,6 +12,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A validator's precommit in a commit. Nothing about it is verified: any node can claim it.

@@ -1,6 +1,5 @@
 package io.raftkms.signer.marks.rpc;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.signer.io.ExtraAuthorities;
@@ -13,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A subscription to {@code CompleteProposal} of CometBFT's event stream: a node has received the whole proposed block, and

@@ -2,7 +2,6 @@ package io.raftkms.signer.marks.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -15,6 +14,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Answers of real nodes with one validator: of Tendermint 0.34.24, CometBFT 0.38.26 and 1.0.1. */
 class NodeVersionsTest {

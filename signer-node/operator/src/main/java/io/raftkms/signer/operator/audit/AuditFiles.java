@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.audit;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.home.audit.AuditAnchor;
@@ -26,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The files of an audit log, which may be a copy. Every method fails with {@link CommandException}.

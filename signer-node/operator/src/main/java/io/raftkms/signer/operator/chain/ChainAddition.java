@@ -150,18 +150,21 @@ public record ChainAddition(
         return switch (chain.key()) {
             case IncomingChain.InFile file -> file.read().get();
             case IncomingChain.InDevice in -> keyInDevice(in, addingAlone(chain));
-            case IncomingChain.Unknown _ -> throw new CommandException(
-                    MessageCode.DEFINITION_REFUSED,
-                    from + " has no consensus key for it",
-                    Advice.of(
-                    "Give its key: ",
-                    addingAlone(chain).with("--key", Placeholder.KEY_FILE)
-                    .withIf(key.threshold() != null, "--threshold", key.threshold())));
+            case IncomingChain.Unknown _ ->
+                throw new CommandException(
+                        MessageCode.DEFINITION_REFUSED,
+                        from + " has no consensus key for it",
+                        Advice.of(
+                                "Give its key: ",
+                                addingAlone(chain)
+                                        .with("--key", Placeholder.KEY_FILE)
+                                        .withIf(key.threshold() != null, "--threshold", key.threshold())));
         };
     }
 
     private Remedy addingAlone(IncomingChain chain) {
-        return Remedy.run("chain add").with(chain.id(), "--from", run.environment().path(from), settings.words());
+        return Remedy.run("chain add")
+                .with(chain.id(), "--from", run.environment().path(from), settings.words());
     }
 
     private GivenKey keyInDevice(IncomingChain.InDevice in, Remedy alone) {

@@ -175,10 +175,11 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
             }
             switch (node.address()) {
                 case ValidatorAddress.Unix socket ->
-                        keep.add("Keep the chain's tables: a definition cannot contain the socket " + socket + ".");
+                    keep.add("Keep the chain's tables: a definition cannot contain the socket " + socket + ".");
                 case ValidatorAddress.Tcp _ -> {
                     if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                        keep.add("Keep the chain's tables: a definition cannot contain the identity key " + node.secretKey() + ".");
+                        keep.add("Keep the chain's tables: a definition cannot contain the identity key "
+                                + node.secretKey() + ".");
                     }
                 }
             }

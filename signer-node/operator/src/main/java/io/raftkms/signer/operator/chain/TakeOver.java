@@ -63,8 +63,7 @@ public record TakeOver(CommandRun run, String id, TakeOverOptions options, Optio
         // A node that is connected has the right settings already.
         boolean connected = TakeOverProgress.isConnected(status, id);
         String toDo = connected
-                ? STOP_ONLY
-                        + origin.map(_ -> "\n" + steps.signerStep(origin)).orElse("")
+                ? STOP_ONLY + origin.map(_ -> "\n" + steps.signerStep(origin)).orElse("")
                 : steps.switchOver(origin);
         EnrolmentReport enrolled =
                 enrolment.enrol(connected ? toDo : toDo + "\nStart the node when the key is enrolled.");

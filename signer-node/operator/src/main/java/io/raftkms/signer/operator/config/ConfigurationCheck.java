@@ -55,7 +55,7 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
             case ConfigurationReading.OfRelay relay -> ofRelay(file, relay, environment);
             case ConfigurationReading.Invalid invalid -> ofProblems(file, invalid.problems());
             case ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ ->
-                    throw new IllegalStateException("not read as a member's or a relay's file");
+                throw new IllegalStateException("not read as a member's or a relay's file");
         };
     }
 

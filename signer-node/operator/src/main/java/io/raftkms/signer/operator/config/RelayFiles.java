@@ -67,9 +67,13 @@ public record RelayFiles(
         ConfigurationReading reading = ConfigurationFile.readEither(file);
         return switch (reading) {
             case ConfigurationReading.OfRelay relay -> Optional.of(relay.configuration());
-            case ConfigurationReading.Invalid invalid when reading.equals(ConfigurationFile.readRelay(file)) ->
-                    throw new CommandException(Problem.failures(file, invalid.problems()));
-            case ConfigurationReading.Valid _, ConfigurationReading.Invalid _, ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ -> Optional.empty();
+            case ConfigurationReading.Invalid invalid
+            when reading.equals(ConfigurationFile.readRelay(file)) ->
+                throw new CommandException(Problem.failures(file, invalid.problems()));
+            case ConfigurationReading.Valid _,
+                    ConfigurationReading.Invalid _,
+                    ConfigurationReading.OfChains _,
+                    ConfigurationReading.OfTmkms _ -> Optional.empty();
         };
     }
 

@@ -120,7 +120,24 @@ final class FileChecks {
         return switch (failure.code().exitCode()) {
             case KEY, FILE -> KEYS;
             case TLS -> CERTIFICATES;
-            case OK, UNEXPECTED, USAGE, JVM_OUT_OF_MEMORY, CONFIGURATION, ENVIRONMENT, WRONG_PLACE, STATE, FOREIGN, REFUSED, DISK, UNSAFE, FOUND, DEGRADED, FAIL_STOP, OUT_OF_MEMORY, NO_LEADER, DISK_FULL -> IDENTITY;
+            case OK,
+                    UNEXPECTED,
+                    USAGE,
+                    JVM_OUT_OF_MEMORY,
+                    CONFIGURATION,
+                    ENVIRONMENT,
+                    WRONG_PLACE,
+                    STATE,
+                    FOREIGN,
+                    REFUSED,
+                    DISK,
+                    UNSAFE,
+                    FOUND,
+                    DEGRADED,
+                    FAIL_STOP,
+                    OUT_OF_MEMORY,
+                    NO_LEADER,
+                    DISK_FULL -> IDENTITY;
         };
     }
 

@@ -105,11 +105,11 @@ public final class NewConfiguration {
         append(toml, "id", chain.id());
         switch (chain.keyFormat()) {
             case KeyFormat.Bech32(String accountKeyPrefix, String consensusKeyPrefix) ->
-                    toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
-                    .append(accountKeyPrefix)
-                    .append("\", consensus_key_prefix = \"")
-                    .append(consensusKeyPrefix)
-                    .append("\" }\n");
+                toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
+                        .append(accountKeyPrefix)
+                        .append("\", consensus_key_prefix = \"")
+                        .append(consensusKeyPrefix)
+                        .append("\" }\n");
             case KeyFormat.Hex _, KeyFormat.CosmosJson _ -> toml.append("key_format = { type = \"hex\" }\n");
         }
         chain.network().network().ifPresent(network -> append(toml, "network", network.name()));
@@ -322,8 +322,10 @@ public final class NewConfiguration {
         private static final Path SOMEWHERE = Path.of("/home-of-the-new-raftkms-member");
 
         static Derived of(String text) throws IOException {
-            ConfigurationReading.Valid valid = ConfigurationFile.parse(text, SOMEWHERE.resolve(HomeLayout.CONFIGURATION))
-                    .requireMember(problems -> new IOException("the configuration created from it has errors: " + problems.getFirst().text()));
+            ConfigurationReading.Valid valid = ConfigurationFile.parse(
+                            text, SOMEWHERE.resolve(HomeLayout.CONFIGURATION))
+                    .requireMember(problems -> new IOException("the configuration created from it has errors: "
+                            + problems.getFirst().text()));
             return new Derived(text, valid.configuration());
         }
     }

@@ -18,7 +18,6 @@ import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
-import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.home.keys.HostKeyFile;
 import io.raftkms.signer.operator.connection.MemberConnection;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.keys;
 
-import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -126,8 +126,10 @@ public final class ShareCombination {
 
     private static byte[] encode(Combined key, KeyForm format) {
         return switch (format) {
-            case EXPANDED -> ExpandedKey.encode(key.scalar())
-                    .orElseThrow(() -> refusal("this key was not generated from a seed, so tmkms would read it as a different key"));
+            case EXPANDED ->
+                ExpandedKey.encode(key.scalar())
+                        .orElseThrow(() -> refusal(
+                                "this key was not generated from a seed, so tmkms would read it as a different key"));
             case JSON -> encodeSeed(key, seed -> new PrivValidatorKeyFile(seed).encode());
             case BASE64 -> encodeSeed(key, SoftsignKey::encode);
         };

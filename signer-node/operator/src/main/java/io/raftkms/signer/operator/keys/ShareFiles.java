@@ -231,7 +231,11 @@ public final class ShareFiles {
                 throw usage.apply(path + " contains no share");
             }
             ShareFile after = ShareFile.of(
-                    before.publicKey(), threshold, List.of(corrected(path, shares.getFirst(), threshold)), lock, random);
+                    before.publicKey(),
+                    threshold,
+                    List.of(corrected(path, shares.getFirst(), threshold)),
+                    lock,
+                    random);
             ShareKeyFile.replace(path, after);
             return KeyFacts.of(after);
         } catch (FileFormatException e) {

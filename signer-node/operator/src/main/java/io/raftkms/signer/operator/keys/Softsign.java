@@ -124,7 +124,8 @@ public record Softsign(SecureRandom random, Function<String, RuntimeException> u
                 KeyShare shard = ShareFiles.shard(path);
                 Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(path);
                 yield new KeyFacts(
-                        shard.publicKey(), Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true, Optional.empty())));
+                        shard.publicKey(),
+                        Optional.of(new KeyFacts.Share(shard.index(), threshold, false, true, Optional.empty())));
             }
             case OTHER -> {
                 try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {

@@ -132,7 +132,8 @@ final class CarriedKeys implements AutoCloseable {
     private boolean carry(KeySettings provider, Optional<ConsensusPublicKey> enrolled) throws KeyFaultException {
         return switch (provider) {
             case SoftsignSettings whole -> carryFile(whole.path(), whole.format(), /* isWhole= */ true, enrolled);
-            case ThresholdSettings share -> carryFile(share.path(), SoftsignFormat.BASE64, /* isWhole= */ false, enrolled);
+            case ThresholdSettings share ->
+                carryFile(share.path(), SoftsignFormat.BASE64, /* isWhole= */ false, enrolled);
             case DeviceSettings device -> {
                 device.use().publicKey().or(() -> enrolled).ifPresent(provided::add);
                 yield true;

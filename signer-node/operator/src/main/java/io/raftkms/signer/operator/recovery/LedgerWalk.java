@@ -105,7 +105,20 @@ final class LedgerWalk {
     private static boolean lifts(Command command) {
         return switch (command) {
             case Command.Resume _, Command.Unseal _ -> true;
-            case Command.Noop _, Command.Reserve _, Command.Guess _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Define _, Command.Rotate _, Command.Seal _, Command.Pause _, Command.FinalizeUpgrade _ -> false;
+            case Command.Noop _,
+                    Command.Reserve _,
+                    Command.Guess _,
+                    Command.Return _,
+                    Command.Enrol _,
+                    Command.Raise _,
+                    Command.Lower _,
+                    Command.Confirm _,
+                    Command.Distrust _,
+                    Command.Define _,
+                    Command.Rotate _,
+                    Command.Seal _,
+                    Command.Pause _,
+                    Command.FinalizeUpgrade _ -> false;
         };
     }
 
@@ -115,7 +128,19 @@ final class LedgerWalk {
             case Command.Define define -> definitions.add(define.signed());
             case Command.Reserve reserve -> votes.add(reserve.reservation().signBytes());
             case Command.Guess guess -> votes.add(guess.signBytes());
-            case Command.Noop _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Rotate _, Command.Seal _, Command.Unseal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ -> {}
+            case Command.Noop _,
+                    Command.Return _,
+                    Command.Enrol _,
+                    Command.Raise _,
+                    Command.Lower _,
+                    Command.Confirm _,
+                    Command.Distrust _,
+                    Command.Rotate _,
+                    Command.Seal _,
+                    Command.Unseal _,
+                    Command.Pause _,
+                    Command.Resume _,
+                    Command.FinalizeUpgrade _ -> {}
         }
     }
 
@@ -129,10 +154,23 @@ final class LedgerWalk {
                 see(new SeenKey(rotate.key(), reached, true, Optional.empty()));
                 see(at(rotate.successorId(), reached));
             }
-            case Command.Pause pause -> List.copyOf(seen.values()).stream()
-                    .filter(key -> pause.keys().includes(key.key()))
-                    .forEach(key -> see(new SeenKey(key.key(), key.highest(), false, Optional.of(pause.pause()))));
-            case Command.Noop _, Command.Reserve _, Command.Guess _, Command.Return _, Command.Enrol _, Command.Raise _, Command.Lower _, Command.Confirm _, Command.Distrust _, Command.Define _, Command.Unseal _, Command.Resume _, Command.FinalizeUpgrade _ -> {}
+            case Command.Pause pause ->
+                List.copyOf(seen.values()).stream()
+                        .filter(key -> pause.keys().includes(key.key()))
+                        .forEach(key -> see(new SeenKey(key.key(), key.highest(), false, Optional.of(pause.pause()))));
+            case Command.Noop _,
+                    Command.Reserve _,
+                    Command.Guess _,
+                    Command.Return _,
+                    Command.Enrol _,
+                    Command.Raise _,
+                    Command.Lower _,
+                    Command.Confirm _,
+                    Command.Distrust _,
+                    Command.Define _,
+                    Command.Unseal _,
+                    Command.Resume _,
+                    Command.FinalizeUpgrade _ -> {}
         }
     }
 
@@ -142,20 +180,44 @@ final class LedgerWalk {
             case Answer.Defined(boolean taken) -> !taken;
             case Answer.Guessed(boolean taken) -> !taken;
             case Answer.Refused _, Answer.EnrolmentRefused _ -> true;
-            case Answer.Done _, Answer.Returned _, Answer.Enrolled _, Answer.Raised _, Answer.Lowered _, Answer.Sealed _, Answer.Rotated _, Answer.Confirmed _, Answer.Unsealed _, Answer.Pauses _, Answer.Upgraded _ -> false;
+            case Answer.Done _,
+                    Answer.Returned _,
+                    Answer.Enrolled _,
+                    Answer.Raised _,
+                    Answer.Lowered _,
+                    Answer.Sealed _,
+                    Answer.Rotated _,
+                    Answer.Confirmed _,
+                    Answer.Unsealed _,
+                    Answer.Pauses _,
+                    Answer.Upgraded _ -> false;
         };
     }
 
     /** The position in a command itself, whatever the state before it was. */
     private static Optional<SeenKey> positionOf(Command command) {
         return switch (command) {
-            case Command.Reserve reserve -> Optional.of(at(reserve.key(), reserve.reservation().at()));
-            case Command.Guess guess -> Optional.of(at(guess.key(), guess.guess().at()));
-            case Command.Enrol enrol -> Optional.of(at(enrol.key(), enrol.enrolment().mark()));
-            case Command.Raise raise -> Optional.of(at(raise.key(), raise.floor().at()));
+            case Command.Reserve reserve ->
+                Optional.of(at(reserve.key(), reserve.reservation().at()));
+            case Command.Guess guess ->
+                Optional.of(at(guess.key(), guess.guess().at()));
+            case Command.Enrol enrol ->
+                Optional.of(at(enrol.key(), enrol.enrolment().mark()));
+            case Command.Raise raise ->
+                Optional.of(at(raise.key(), raise.floor().at()));
             case Command.Confirm confirm -> Optional.of(at(confirm.key(), HeightRoundStep.endOf(confirm.height())));
-            case Command.Unseal unseal -> Optional.of(at(unseal.key(), unseal.floor().at()));
-            case Command.Noop _, Command.Return _, Command.Lower _, Command.Distrust _, Command.Define _, Command.Rotate _, Command.Seal _, Command.Pause _, Command.Resume _, Command.FinalizeUpgrade _ -> Optional.empty();
+            case Command.Unseal unseal ->
+                Optional.of(at(unseal.key(), unseal.floor().at()));
+            case Command.Noop _,
+                    Command.Return _,
+                    Command.Lower _,
+                    Command.Distrust _,
+                    Command.Define _,
+                    Command.Rotate _,
+                    Command.Seal _,
+                    Command.Pause _,
+                    Command.Resume _,
+                    Command.FinalizeUpgrade _ -> Optional.empty();
         };
     }
 

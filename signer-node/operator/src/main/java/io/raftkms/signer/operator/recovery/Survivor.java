@@ -23,9 +23,10 @@ public record Survivor(Configuration configuration) {
         return switch (ConfigurationFile.read(file)) {
             case ConfigurationReading.Valid valid -> new Survivor(valid.configuration());
             case ConfigurationReading.Invalid invalid ->
-                    throw new CommandException(ConfigurationReading.Problem.failures(file, invalid.problems()));
+                throw new CommandException(ConfigurationReading.Problem.failures(file, invalid.problems()));
             case ConfigurationReading.OfRelay _, ConfigurationReading.OfChains _, ConfigurationReading.OfTmkms _ ->
-                    throw new CommandException(MessageCode.RECOVERY_SOURCE_UNUSABLE, given + " is not the home of a member");
+                throw new CommandException(
+                        MessageCode.RECOVERY_SOURCE_UNUSABLE, given + " is not the home of a member");
         };
     }
 

@@ -108,7 +108,8 @@ public record RelayStatus(
             if (silent.failures().getFirst().code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw silent;
             }
-            return stopped(configuration, own, defined, silent.failures().getFirst().detail());
+            return stopped(
+                    configuration, own, defined, silent.failures().getFirst().detail());
         }
     }
 

@@ -350,7 +350,14 @@ public final class MarkChange {
                     files.orElseThrow().watch(plan.result());
                     yield "";
                 }
-                case WATCH_FIRST, CHAIN_WAITS, NEW_CHAIN, IGNORE_HORCRUX, IGNORE_RPC, IGNORE_HIGHER_STATE, NEVER_USED_ELSEWHERE, NO_TERMINAL -> throw new IllegalStateException("unexpected question " + plan.question());
+                case WATCH_FIRST,
+                        CHAIN_WAITS,
+                        NEW_CHAIN,
+                        IGNORE_HORCRUX,
+                        IGNORE_RPC,
+                        IGNORE_HIGHER_STATE,
+                        NEVER_USED_ELSEWHERE,
+                        NO_TERMINAL -> throw new IllegalStateException("unexpected question " + plan.question());
             };
         }
 

@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.SnapshotCodec;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The address of the metrics is chosen once, and reaches every later member. No member is started. */
 class HttpListenTest {

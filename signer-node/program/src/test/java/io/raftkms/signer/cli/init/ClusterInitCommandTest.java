@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
@@ -31,6 +29,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class ClusterInitCommandTest {
     private static final String[] THREE = {

@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -28,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code cluster invite} and {@code join} while no member runs. */
 class JoinCommandTest {

@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.PublicKeyText;
@@ -15,6 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The key commands with the files of other nodes and signers. */
 class ForeignKeyFilesTest {

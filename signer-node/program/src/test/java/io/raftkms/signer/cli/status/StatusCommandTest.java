@@ -2,8 +2,6 @@ package io.raftkms.signer.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ReachFacts;
@@ -20,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class StatusCommandTest {
     private final SampleCluster forty = new SampleCluster(40);

@@ -3,8 +3,6 @@ package io.raftkms.signer.daemon.member;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
@@ -47,6 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Real members, a real relay and the real commands. The relay gets its chains from the cluster. */
 @Timeout(180)

@@ -4,7 +4,6 @@ import static io.raftkms.signer.daemon.member.StatusScene.CHAIN;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Chains and keys from other signers reach real members. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)

@@ -3,7 +3,6 @@ package io.raftkms.signer.daemon.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A member whose key is in a Vault that is away when the member starts, or takes over changed files. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
@@ -104,14 +104,10 @@ class DeviceAwayTest {
     }
 
     private ByteString signature(String body) {
-        try {
-            String input =
-                    JsonMapper.builder().build().readTree(body).path("input").asString();
-            return present.sign(ByteString.copyFrom(Base64.getDecoder().decode(input)), Duration.ofSeconds(1))
-                    .join();
-        } catch (IOException e) {
-            throw new IllegalArgumentException(e);
-        }
+
+        String input = JsonMapper.builder().build().readTree(body).path("input").asString();
+        return present.sign(ByteString.copyFrom(Base64.getDecoder().decode(input)), Duration.ofSeconds(1))
+                .join();
     }
 
     private static String base64(ByteString bytes) {

@@ -2,8 +2,6 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.program.TestEnvironment;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Runs the command on real members in this process. All cases share the members, since starting them takes longest.

@@ -3,7 +3,6 @@ package io.raftkms.signer.daemon.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.CommandException;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Keys and shares go to real members that have joined with invitations. Commands run on a, unless they name a home. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)

@@ -2,8 +2,6 @@ package io.raftkms.signer.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.program.Program;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Commands that act as a validator node; links of a member dial them. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)

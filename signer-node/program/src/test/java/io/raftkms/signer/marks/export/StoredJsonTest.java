@@ -27,7 +27,8 @@ class StoredJsonTest {
 
     @Test
     void bundleKeepsItsBytes() throws IOException {
-        byte[] statement = SignedStatement.open(sample("marks.bundle"), "a bundle").statement();
+        byte[] statement =
+                SignedStatement.open(sample("marks.bundle"), "a bundle").statement();
 
         assertThat(Bundle.decode(statement).encoded()).isEqualTo(statement);
     }

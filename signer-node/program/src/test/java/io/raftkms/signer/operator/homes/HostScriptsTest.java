@@ -2,7 +2,6 @@ package io.raftkms.signer.operator.homes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What {@code cluster init} writes for the hosts, and what the scripts decide from their answers. A script plays ssh

@@ -65,7 +65,7 @@ public sealed interface LeaderRequest {
          */
         static SigningRequest of(KeyId key, String validator, long connection, PrivvalRequest.Sign request) {
             return switch (request) {
-                case PrivvalRequest.SignProposal(_, Proposal proposal) -> {
+                case PrivvalRequest.SignProposal(String _, Proposal proposal) -> {
                     HeightRoundStep at = new HeightRoundStep(proposal.height(), proposal.round(), Step.PROPOSAL);
                     Reservation reservation = new Reservation(at, SignBytes.proposal(key.chainId(), proposal));
                     yield new SigningRequest(key, validator, connection, request, reservation, Optional.empty());

@@ -180,8 +180,7 @@ public final class LeaderSigning {
                 : decided.thenApply(answer -> recordSecondExtension(signing, answer));
         if (signing.reservation().at().step() == Step.PRECOMMIT) {
             // The answer does not depend on the listener, which may fail while the member closes.
-            CompletableFuture<SignatureResult> unused =
-                    result.whenComplete((_, _) -> origins.answeredPrecommit());
+            CompletableFuture<SignatureResult> unused = result.whenComplete((_, _) -> origins.answeredPrecommit());
         }
         return result;
     }

@@ -45,9 +45,7 @@ public final class Rehearsal implements AutoCloseable {
         key = new KeyId(CHAIN, publicKey);
         signer = new VerifiedKey(new SoftsignConsensusKey(seed), publicKey);
         release = new Release(
-                asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(),
-                SignedHeightsRecord.NONE,
-                _ -> {});
+                asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(), SignedHeightsRecord.NONE, _ -> {});
     }
 
     /** Loads and compiles the signing code before a member first leads. Blocks. */

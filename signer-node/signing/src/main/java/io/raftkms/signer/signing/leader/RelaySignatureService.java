@@ -276,7 +276,8 @@ public final class RelaySignatureService implements SignatureService {
                     }
                     failures.put(member, retriesTo(member).failed(nanoTime.getAsLong()));
                 }
-                case Refused refused when !refused.byLedger() -> {
+                case Refused refused
+                when !refused.byLedger() -> {
                     lastReason = refused.reason();
                     refusals.put(member, refused);
                 }

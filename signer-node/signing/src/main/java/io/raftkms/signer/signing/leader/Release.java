@@ -141,7 +141,8 @@ public final class Release {
         return switch (request) {
             case RawBytesRequest raw -> {
                 String what = "the request " + raw.request().uniqueId();
-                yield whyUnsignable(raw.key(), "raw bytes", what, raw.signBytes().size());
+                yield whyUnsignable(
+                        raw.key(), "raw bytes", what, raw.signBytes().size());
             }
             case SigningRequest signing ->
                 signing.extensionBytes()

@@ -69,8 +69,7 @@ final class RequestBudget {
             if (previous == null) {
                 turn.complete(null);
             } else {
-                CompletableFuture<SignatureResult> unused =
-                        previous.whenComplete((_, _) -> turn.complete(null));
+                CompletableFuture<SignatureResult> unused = previous.whenComplete((_, _) -> turn.complete(null));
             }
             return result.whenComplete((_, _) -> latestLarge.remove(request.key(), result));
         });

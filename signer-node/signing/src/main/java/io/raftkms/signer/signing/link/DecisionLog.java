@@ -88,8 +88,8 @@ public final class DecisionLog implements LinkEvents {
         if (verb == null) {
             return;
         }
-        Optional<String> note = chains.computeIfAbsent(link.chainId(), _ -> new ChainLines())
-                .next();
+        Optional<String> note =
+                chains.computeIfAbsent(link.chainId(), _ -> new ChainLines()).next();
         if (note.isEmpty()) {
             return;
         }
@@ -116,9 +116,9 @@ public final class DecisionLog implements LinkEvents {
     /** Empty unless the request is a well-formed vote or proposal. */
     public static Optional<HeightRoundStep> position(PrivvalRequest request) {
         return switch (request) {
-            case PrivvalRequest.SignVote(_, Vote vote, _) ->
+            case PrivvalRequest.SignVote(String _, Vote vote, boolean _) ->
                 position(vote.height(), vote.round(), step(vote.messageType()));
-            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
+            case PrivvalRequest.SignProposal(String _, Proposal proposal) ->
                 position(proposal.height(), proposal.round(), Step.PROPOSAL);
             case PrivvalRequest.SignRawBytes _,
                     PrivvalRequest.PubKey _,
@@ -135,13 +135,13 @@ public final class DecisionLog implements LinkEvents {
     /** Formats a request as {@code precommit:1F2E3D4C5B at h/r/s 12/0/3}; never fails, even on malformed requests. */
     static String describe(PrivvalRequest request) {
         return switch (request) {
-            case PrivvalRequest.SignVote(_, Vote vote, _) -> {
+            case PrivvalRequest.SignVote(String _, Vote vote, boolean _) -> {
                 Step step = step(vote.messageType());
                 String kind = step == Step.NONE ? "vote of type " + vote.messageType() : step.toString();
                 yield kind + ":" + prefix(vote.blockId()) + " at h/r/s " + vote.height() + "/" + vote.round() + "/"
                         + step.number();
             }
-            case PrivvalRequest.SignProposal(_, Proposal proposal) ->
+            case PrivvalRequest.SignProposal(String _, Proposal proposal) ->
                 Step.PROPOSAL + ":" + prefix(proposal.blockId()) + " at h/r/s " + proposal.height() + "/"
                         + proposal.round() + "/" + Step.PROPOSAL.number();
             case PrivvalRequest.SignRawBytes asked ->

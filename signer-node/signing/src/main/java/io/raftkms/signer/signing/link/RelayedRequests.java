@@ -189,7 +189,8 @@ public final class RelayedRequests {
     private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
         record Ending(RequestOutcome outcome, Optional<Reason> why) {}
         Ending ending = switch (result) {
-            case Signed _, Refused _ when !awaited ->
+            case Signed _, Refused _
+            when !awaited ->
                 new Ending(RequestOutcome.DROPPED, Optional.of(ReasonCode.NOT_AWAITED.because("the relay")));
             case Signed _ -> new Ending(RequestOutcome.SIGNED, Optional.empty());
             case Refused refused -> new Ending(RequestOutcome.REFUSED, Optional.of(refused.reason()));

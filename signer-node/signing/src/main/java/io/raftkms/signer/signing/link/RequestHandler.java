@@ -416,7 +416,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         switch (asked.request) {
             case PrivvalRequest.PubKey _ ->
                 reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
-            case PrivvalRequest.Sign sign when !settings.network().fits(sign, key.get()) -> {
+            case PrivvalRequest.Sign sign
+            when !settings.network().fits(sign, key.get()) -> {
                 Reason why = Reason.wrongNetwork(settings.chainId(), Network.of(sign, key.get()), "this member");
                 refuse(asked, withRequest(why, sign));
             }

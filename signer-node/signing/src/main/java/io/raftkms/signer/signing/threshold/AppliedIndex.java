@@ -44,9 +44,7 @@ public final class AppliedIndex implements AppliedObserver {
         Waiting one = new Waiting(wanted, new CompletableFuture<>());
         waiting.add(one);
         release();
-        return one.reached
-                .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((_, _) -> waiting.remove(one));
+        return one.reached.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> waiting.remove(one));
     }
 
     @Override

@@ -321,11 +321,13 @@ final class Resharing {
         boolean newcomer = plan.getTerms().containsNewcomers(self.toString());
         if (own.isEmpty()
                 || (newcomer
-                        && holderIndices(plan.getTerms()).contains(own.getFirst().index()))) {
+                        && holderIndices(plan.getTerms())
+                                .contains(own.getFirst().index()))) {
             return List.of();
         }
         ShareRefusal.unless(
-                plan.getGeneration() > own.getFirst().generation() && own.getFirst().index() == index(plan, self),
+                plan.getGeneration() > own.getFirst().generation()
+                        && own.getFirst().index() == index(plan, self),
                 newcomer
                         ? "it cannot store the new key share together with its old share; stop that member, and"
                                 + " replace "

@@ -196,7 +196,9 @@ final class ShareSurvey {
 
     /** Returns this member's share index, or the index that another member reported. */
     int index(MemberId member) {
-        return member.equals(self) ? own.getFirst().index() : answers.get(member).getIndex();
+        return member.equals(self)
+                ? own.getFirst().index()
+                : answers.get(member).getIndex();
     }
 
     private Terms.Builder terms(int threshold, Set<MemberId> receivers, Map<MemberId, ByteString> holders) {

@@ -34,8 +34,7 @@ final class WholeKeyRefusal {
 
     /** Records another member's report about a key for which this member holds the whole key. */
     void heard(VerifiedKey whole, MemberId from, Holding holding) {
-        Map<MemberId, Heard> heard =
-                sharesElsewhere.computeIfAbsent(whole.publicKey(), _ -> new ConcurrentHashMap<>());
+        Map<MemberId, Heard> heard = sharesElsewhere.computeIfAbsent(whole.publicKey(), _ -> new ConcurrentHashMap<>());
         heard.put(from, new Heard(holding, nanoTime.getAsLong()));
         if (!signsWithShares(whole.publicKey())) {
             return;
