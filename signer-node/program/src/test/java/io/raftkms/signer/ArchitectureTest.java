@@ -42,13 +42,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of docs/internals/architecture.md that Maven's modules do not already enforce. */
-@Tag("slow")
 class ArchitectureTest {
     private static final String[] RULES = {"..signer.marks.plan..", "..signer.marks.confirm..", "..signer.marks.exit.."
     };

@@ -38,7 +38,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -49,7 +48,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Lists every class that can make a consensus key sign, read it, or write it somewhere. A new caller could cause a double
  * signature or leak the key, so have it reviewed. Explain a new signer or exit in docs/internals/threat-model.md.
  */
-@Tag("slow")
 class SigningCallersTest {
     private static final Path PAGE = Project.root().resolve("docs/internals/threat-model.md");
     private static final ReviewedList READERS = ReviewedList.named("key-readers.txt");

@@ -655,17 +655,18 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof ReadTimeoutException) {
-            reset(
-                    CloseReason.READ_TIMEOUT,
-                    ReasonCode.NODE_SILENT.because(member.timings().read().toSeconds()));
-        } else if (cause instanceof ViolationException violation) {
-            reset(violation.ending, violation.reason);
-        } else if (cause instanceof IOException) {
-            reset(CloseReason.CONNECTION_LOST, ReasonCode.CONNECTION_LOST.because(PlainCause.of(cause)));
-        } else {
-            LOG.error("[{}] unexpected failure on the link", settings.id(), cause);
-            reset(CloseReason.DEFECT, ReasonCode.DEFECT.because(PlainCause.of(cause)));
+        switch (cause) {
+            case ReadTimeoutException _ ->
+                reset(
+                        CloseReason.READ_TIMEOUT,
+                        ReasonCode.NODE_SILENT.because(member.timings().read().toSeconds()));
+            case ViolationException violation -> reset(violation.ending, violation.reason);
+            case IOException _ ->
+                reset(CloseReason.CONNECTION_LOST, ReasonCode.CONNECTION_LOST.because(PlainCause.of(cause)));
+            default -> {
+                LOG.error("[{}] unexpected failure on the link", settings.id(), cause);
+                reset(CloseReason.DEFECT, ReasonCode.DEFECT.because(PlainCause.of(cause)));
+            }
         }
     }
 }
