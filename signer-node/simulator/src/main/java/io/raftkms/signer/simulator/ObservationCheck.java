@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -29,7 +30,7 @@ public record ObservationCheck(int signatures, List<String> violations) {
         List<String> violations = new ArrayList<>();
         int signatures = 0;
         for (String line : Files.readAllLines(file)) {
-            JsonNode seen = Observation.JSON.readTree(line);
+            JsonNode seen = parse(file, line);
             if (!seen.get("event").asString("").equals("signature")) {
                 continue;
             }
@@ -73,5 +74,13 @@ public record ObservationCheck(int signatures, List<String> violations) {
 
     private static ByteString bytes(JsonNode seen, String field) {
         return ByteString.copyFrom(HexFormat.of().parseHex(seen.get(field).asString("")));
+    }
+
+    private static JsonNode parse(Path file, String line) throws IOException {
+        try {
+            return Observation.JSON.readTree(line);
+        } catch (JacksonException e) {
+            throw new IOException(file + " has a line that is not JSON", e);
+        }
     }
 }

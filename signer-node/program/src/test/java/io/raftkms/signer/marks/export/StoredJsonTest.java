@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.storage.TrustFile;
 import io.raftkms.signer.home.audit.AuditLine;
 import io.raftkms.signer.home.definitions.SignedDefinition;
 import io.raftkms.signer.io.Json;
@@ -31,6 +32,14 @@ class StoredJsonTest {
                 SignedStatement.open(sample("marks.bundle"), "a bundle").statement();
 
         assertThat(Bundle.decode(statement).encoded()).isEqualTo(statement);
+    }
+
+    /** Its checksum covers the layout, also that of an empty object. */
+    @Test
+    void checkedFileKeepsItsBytes() throws IOException {
+        byte[] stored = sample("trust.json");
+
+        assertThat(TrustFile.read(stored).encode()).isEqualTo(stored);
     }
 
     /** The last line has the characters that a JSON library may escape in more than one way. */
