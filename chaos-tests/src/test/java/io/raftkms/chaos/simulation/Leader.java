@@ -11,6 +11,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.daemon.chain.KeyVotes;
+import io.raftkms.signer.marks.confirm.ConfirmationOutcome;
 import io.raftkms.signer.marks.confirm.ConfirmationRule;
 import io.raftkms.signer.marks.exit.ExitRule;
 import io.raftkms.signer.marks.origin.FirstMarks;
@@ -108,7 +109,7 @@ final class Leader {
     }
 
     /** Reads the chain if a mark awaits its confirmation, and there is something new to judge. */
-    Optional<ConfirmationRule.Outcome> read(ModelRpc rpc, Instant now) {
+    Optional<ConfirmationOutcome> read(ModelRpc rpc, Instant now) {
         restored = restored.filter(one -> is(one::appliesTo));
         Optional<Long> since =
                 state().filter(state -> !state.sealed() && !state.paused()).flatMap(KeyState::awaitsConfirmation);

@@ -20,6 +20,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ShownPosition;
 import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.marks.confirm.ConfirmationOutcome;
 import io.raftkms.signer.marks.confirm.ConfirmationRule;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.io.IOException;
@@ -362,7 +363,7 @@ final class World {
         }
     }
 
-    private void follow(ConfirmationRule.Outcome outcome) {
+    private void follow(ConfirmationOutcome outcome) {
         if (outcome instanceof ConfirmationRule.Alarm alarm) {
             Violation.require(
                     !secondSignerSigned.isBefore(leader.watchingSince()), "a pause needs a second signer's signature");

@@ -10,6 +10,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.raftkms.signer.home.CFunction;
+import io.raftkms.signer.home.CFunctionException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -77,7 +78,7 @@ public final class Systemd {
                 } finally {
                     CLOSE.call(descriptor);
                 }
-            } catch (CFunction.FailedException | LinkageError e) {
+            } catch (CFunctionException | LinkageError e) {
                 throw new IOException("cannot notify systemd: " + e.getMessage(), e);
             }
         }

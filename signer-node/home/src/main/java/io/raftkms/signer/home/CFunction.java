@@ -23,14 +23,14 @@ public record CFunction(String name, FunctionDescriptor descriptor) {
     }
 
     /** Calls a function that returns an integer, which is negative if the function has failed and set {@code errno}. */
-    public long call(Object... arguments) throws FailedException {
+    public long call(Object... arguments) throws CFunctionException {
         StructLayout stateLayout = Linker.Option.captureStateLayout();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(stateLayout);
             MethodHandle function = link(Linker.Option.captureCallState("errno"));
             long result = ((Number) invoke(function.bindTo(state), arguments)).longValue();
             if (result < 0) {
-                throw new FailedException(name, state.get(JAVA_INT, stateLayout.byteOffset(groupElement("errno"))));
+                throw new CFunctionException(name, state.get(JAVA_INT, stateLayout.byteOffset(groupElement("errno"))));
             }
             return result;
         }
@@ -58,15 +58,6 @@ public record CFunction(String name, FunctionDescriptor descriptor) {
             throw e;
         } catch (Throwable e) {
             throw new AssertionError("a C function throws no checked exception", e);
-        }
-    }
-
-    /** Names the function and its {@code errno}. */
-    public static final class FailedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private FailedException(String function, int errno) {
-            super(function + " failed with error " + errno);
         }
     }
 }

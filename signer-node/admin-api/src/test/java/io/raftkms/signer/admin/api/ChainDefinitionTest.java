@@ -1,7 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.io.Json;
@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What a member accepts as the JSON of a definition, whoever has signed it. */
@@ -40,15 +41,17 @@ class ChainDefinitionTest {
                     rpc        | ["https://node:443?token=1"]             | an rpc address
                     id         | "../raftkms.toml"                        | a chain id
                     relays     | [{"relay":"../r","port":1}]              | a relay name
-                    relays     | [{"relay":"r","port":1,"host":"other"}]  | Unrecognized field "host"
-                    module     | "/lib/device.so"                         | Unrecognized field "module"
-                    secret_key | "secrets/other.key"                      | Unrecognized field "secret_key"
+                    relays     | [{"relay":"r","port":1,"host":"other"}]  | Unrecognized property "host"
+                    module     | "/lib/device.so"                         | Unrecognized property "module"
+                    secret_key | "secrets/other.key"                      | Unrecognized property "secret_key"
                     """)
     void namesNoPathModuleCredentialOrSocketAndNoHostForARelay(String field, String value, String why) {
-        assertThatIOException().isThrownBy(() -> with(field, value)).withMessageContaining(why);
+        assertThatExceptionOfType(JacksonException.class)
+                .isThrownBy(() -> with(field, value))
+                .withMessageContaining(why);
     }
 
-    private ChainDefinition with(String field, String value) throws IOException {
+    private ChainDefinition with(String field, String value) {
         ObjectNode json = Json.STRICT.valueToTree(chain);
         json.set(field, Json.STRICT.readTree(value));
         return Json.STRICT.readValue(json.toString(), ChainDefinition.class);

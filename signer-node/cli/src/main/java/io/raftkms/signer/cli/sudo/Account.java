@@ -9,6 +9,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.home.CFunction;
+import io.raftkms.signer.home.CFunctionException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -145,7 +146,7 @@ public final class Account {
         try {
             Libc.SETUID.call(ROOT);
             return true;
-        } catch (CFunction.FailedException _) {
+        } catch (CFunctionException _) {
             return false;
         }
     }
@@ -153,7 +154,7 @@ public final class Account {
     private void call(CFunction function, Object... arguments) {
         try {
             function.call(arguments);
-        } catch (CFunction.FailedException e) {
+        } catch (CFunctionException e) {
             throw refused(e.getMessage());
         }
     }

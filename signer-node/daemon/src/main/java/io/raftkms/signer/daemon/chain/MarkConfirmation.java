@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.marks.confirm.Authorship;
+import io.raftkms.signer.marks.confirm.ConfirmationOutcome;
 import io.raftkms.signer.marks.confirm.ConfirmationRule;
 import io.raftkms.signer.marks.confirm.ConfirmationRule.Attempt;
 import io.raftkms.signer.marks.confirm.ConfirmationRule.NewestBlock;
@@ -373,7 +374,7 @@ final class MarkConfirmation {
     }
 
     /** The witnesses, or a sign of a rollback, can still hold back a confirmation. */
-    private Progress confirmOrWait(ConfirmationRule.Outcome outcome, NodeStatus block, List<SeenVote> seen)
+    private Progress confirmOrWait(ConfirmationOutcome outcome, NodeStatus block, List<SeenVote> seen)
             throws IOException, InterruptedException {
         Optional<Progress> heard =
                 hearWitnesses(true, outcome instanceof ConfirmationRule.Confirm ? block.height() : 0);

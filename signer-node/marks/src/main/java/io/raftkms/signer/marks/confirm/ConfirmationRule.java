@@ -79,26 +79,24 @@ public final class ConfirmationRule {
         }
     }
 
-    /** What the leader does next. */
-    public sealed interface Outcome {}
-
     /** Another signer runs. */
-    public record Alarm(SeenVote vote, Command command) implements Outcome {}
+    public record Alarm(SeenVote vote, Command command) implements ConfirmationOutcome {}
 
     /** The mark is below a vote. */
-    public record Raise(SeenVote vote, Command command) implements Outcome {}
+    public record Raise(SeenVote vote, Command command) implements ConfirmationOutcome {}
 
     /** The chain has passed every height at which another signer could have signed. */
-    public record Confirm(Command command) implements Outcome {}
+    public record Confirm(Command command) implements ConfirmationOutcome {}
 
     /** @param height of the foreign vote, the jump or the awaited block; otherwise of the newest block */
-    public record Wait(ConfirmationWait reason, long height) implements Outcome {}
+    public record Wait(ConfirmationWait reason, long height) implements ConfirmationOutcome {}
 
     /**
      * @param key as {@link Authorship#of} needs it
      * @param votes the key's votes in the two complete commits below the block, the newest first
      */
-    public static Outcome decide(KeyState key, Attempt attempt, NewestBlock block, List<SeenVote> votes, Instant now) {
+    public static ConfirmationOutcome decide(
+            KeyState key, Attempt attempt, NewestBlock block, List<SeenVote> votes, Instant now) {
         if (key.sealed()) {
             return new Wait(ConfirmationWait.OUTDATED_READ, block.height());
         }
@@ -127,7 +125,8 @@ public final class ConfirmationRule {
         return withoutOtherSigner(key, attempt, block, now);
     }
 
-    private static Outcome withoutOtherSigner(KeyState key, Attempt attempt, NewestBlock block, Instant now) {
+    private static ConfirmationOutcome withoutOtherSigner(
+            KeyState key, Attempt attempt, NewestBlock block, Instant now) {
         if (!key.awaitsConfirmation().equals(Optional.of(attempt.since()))) {
             return new Wait(ConfirmationWait.OUTDATED_READ, block.height());
         }
