@@ -109,16 +109,13 @@ final class NaiveLedger {
         if (command instanceof Command.Rotate rotate) {
             return rotate(signer, rotate, origin);
         }
-        if (command instanceof Command.Seal) {
-            signer.seal();
-        } else if (command instanceof Command.Distrust) {
-            signer.distrust(MarkTrust.NONE, origin);
-        } else if (command instanceof Command.Pause pause) {
-            signer.pause(pause.pause().fromHeight().orElse(0), pause.pause().copiedKey());
-        } else if (command instanceof Command.Resume) {
-            signer.resume(origin);
-        } else {
-            throw new AssertionError("NaiveLedger has no model of " + command);
+        switch (command) {
+            case Command.Seal _ -> signer.seal();
+            case Command.Distrust _ -> signer.distrust(MarkTrust.NONE, origin);
+            case Command.Pause pause ->
+                signer.pause(pause.pause().fromHeight().orElse(0), pause.pause().copiedKey());
+            case Command.Resume _ -> signer.resume(origin);
+            default -> throw new AssertionError("NaiveLedger has no model of " + command);
         }
         return true;
     }

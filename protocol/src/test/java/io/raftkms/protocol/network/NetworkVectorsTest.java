@@ -127,19 +127,20 @@ class NetworkVectorsTest {
                 assertThat(node.encode(request, address)).isEqualTo(asked);
             }
 
-            if (request instanceof SignVote sign) {
-                vote(sign);
-            } else if (request instanceof SignProposal sign) {
-                proposal(sign);
-            } else if (request instanceof SignRawBytes raw) {
-                ByteString signature = sign(network.signBytes(raw));
-                assertThat(network.reply(raw, signature)).isEqualTo(answered.toByteArray());
-                assertThat(decode(raw, answered)).isEqualTo(new PrivvalReply.RawBytes(signature));
-            } else if (request instanceof PrivvalRequest.Ping) {
-                assertThat(network.pong()).isEqualTo(answered.toByteArray());
-                assertThat(decode(request, answered)).isEqualTo(new PrivvalReply.Pong());
-            } else {
-                publicKey((PrivvalRequest.PubKey) request);
+            switch (request) {
+                case SignVote sign -> vote(sign);
+                case SignProposal sign -> proposal(sign);
+                case SignRawBytes raw -> {
+                    ByteString signature = sign(network.signBytes(raw));
+                    assertThat(network.reply(raw, signature)).isEqualTo(answered.toByteArray());
+                    assertThat(decode(raw, answered)).isEqualTo(new PrivvalReply.RawBytes(signature));
+                }
+                case PrivvalRequest.Ping _ -> {
+                    assertThat(network.pong()).isEqualTo(answered.toByteArray());
+                    assertThat(decode(request, answered)).isEqualTo(new PrivvalReply.Pong());
+                }
+                case PrivvalRequest.PubKey key -> publicKey(key);
+                case PrivvalRequest.RawBytes _ -> throw new AssertionError("no recording has such a request");
             }
             assertThat(ours).containsExactlyInAnyOrderElementsOf(theirs);
         }

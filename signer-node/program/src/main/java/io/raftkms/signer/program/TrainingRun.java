@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A training run for the JVM, not for operators: starts three members and a relay in this process, lets them sign
  * for a simulated validator node, and moves leadership. The JVM thus loads the classes that a member, a
  * relay and the commands need, and the launcher puts these classes into an archive.
  */
+@NullMarked
 public final class TrainingRun {
     private static final String CHAIN = "cosmoshub-4";
     private static final String RELAY = "training";

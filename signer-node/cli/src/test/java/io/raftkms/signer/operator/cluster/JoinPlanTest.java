@@ -167,26 +167,26 @@ class JoinPlanTest {
     }
 
     private static String text(JoinStep step, JoinGoal goal) {
-        if (step instanceof JoinStep.Add add) {
-            return add.reusesAddress() ? "add at the same address" : "add";
-        } else if (step instanceof JoinStep.MoveLeadership move) {
-            return "lead to " + move.to().orElse("any");
-        } else if (step instanceof JoinStep.Remove remove) {
-            return "remove " + remove.request().name()
-                    + (remove.request().successor() == null
-                            ? ""
-                            : " for " + remove.request().successor())
-                    + (remove.request().allowNoSpare() ? "" : "")
-                    + remove.then().map(then -> ", then " + text(then, goal)).orElse("");
-        } else if (step instanceof JoinStep.Consent consent) {
-            return consent.needed() + " of " + String.join(",", consent.holders()) + ": "
-                    + text(consent.command(goal.name())).replace("cluster shares ", "");
-        } else if (step instanceof JoinStep.Wait wait) {
-            return "wait " + text(wait.obstacle());
-        } else if (step instanceof JoinStep.Refuse refuse) {
-            return "refuse " + text(refuse.reason());
-        }
-        return step instanceof JoinStep.Find ? "find" : step instanceof JoinStep.SendKeys ? "send keys" : "done";
+        return switch (step) {
+            case JoinStep.Add add -> add.reusesAddress() ? "add at the same address" : "add";
+            case JoinStep.MoveLeadership move -> "lead to " + move.to().orElse("any");
+            case JoinStep.Remove remove ->
+                "remove " + remove.request().name()
+                        + (remove.request().successor() == null
+                                ? ""
+                                : " for " + remove.request().successor())
+                        + remove.then()
+                                .map(then -> ", then " + text(then, goal))
+                                .orElse("");
+            case JoinStep.Consent consent ->
+                consent.needed() + " of " + String.join(",", consent.holders()) + ": "
+                        + text(consent.command(goal.name())).replace("cluster shares ", "");
+            case JoinStep.Wait wait -> "wait " + text(wait.obstacle());
+            case JoinStep.Refuse refuse -> "refuse " + text(refuse.reason());
+            case JoinStep.Find _ -> "find";
+            case JoinStep.SendKeys _ -> "send keys";
+            case JoinStep.Done _ -> "done";
+        };
     }
 
     private static String text(Remedy remedy) {

@@ -30,11 +30,13 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Compares the commits of each chain that has {@linkplain RpcSources RPC} with what the cluster signed: votes can be late or
  * missing, and a vote that was not signed here reveals a copied key. Signing never waits for any of this.
  */
+@NullMarked
 public final class CommitWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

@@ -39,12 +39,15 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
 /** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
+@NullMarked
 public final class MarkChange {
     /** A plan may watch the chain for half a minute. The member closes a connection that is silent for a minute. */
     private static final Duration PLAN = Duration.ofSeconds(58);
@@ -328,20 +331,21 @@ public final class MarkChange {
 
         @Override
         public String ask(PlanReport plan) {
-            Statement statement = Statement.valueOf(plan.question().statement());
+            var question = Objects.requireNonNull(plan.question());
+            Statement statement = Statement.valueOf(question.statement());
             if (!Terminal.isPresent() && statement != Statement.WATCH_BLOCKS) {
-                return withoutTerminal(plan.question());
+                return withoutTerminal(question);
             }
             return switch (statement) {
                 case OLD_SIGNER_STOPPED -> askWhetherStopped();
                 case ALREADY_STOPPED -> askWhetherAlreadyStopped();
                 case NO_STATE_FILE -> askWhetherFileIsLost();
-                case NEVER_SIGNED -> askWhetherNeverSigned(plan.question().height());
-                case NOT_ROLLED_BACK -> askWhetherNeverAbove(plan.question().height());
+                case NEVER_SIGNED -> askWhetherNeverSigned(question.height());
+                case NOT_ROLLED_BACK -> askWhetherNeverAbove(question.height());
                 case CHAIN_HEIGHT ->
                     earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
                             .ask("Look up the chain's height in a block explorer, and type it: "));
-                case HALTED_HEIGHT -> askHaltedHeight(plan.question().height());
+                case HALTED_HEIGHT -> askHaltedHeight(question.height());
                 case ACCEPT_HALT -> {
                     ChainReading.askToAcceptHalt();
                     yield Statement.CONTINUE;
@@ -357,7 +361,7 @@ public final class MarkChange {
                         IGNORE_RPC,
                         IGNORE_HIGHER_STATE,
                         NEVER_USED_ELSEWHERE,
-                        NO_TERMINAL -> throw new IllegalStateException("unexpected question " + plan.question());
+                        NO_TERMINAL -> throw new IllegalStateException("unexpected question " + question);
             };
         }
 
