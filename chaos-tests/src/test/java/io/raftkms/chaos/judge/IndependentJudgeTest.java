@@ -16,7 +16,7 @@ class IndependentJudgeTest {
     private static final Path SOURCES = Path.of("src/test/java/io/raftkms/chaos/judge");
 
     private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?([\\w.*]+);");
-    private static final String OWN = "(java|com\\.fasterxml\\.jackson|io\\.raftkms\\.chaos\\.judge)\\..+";
+    private static final String OWN = "(java|tools\\.jackson|io\\.raftkms\\.chaos\\.judge)\\..+";
 
     @Test
     void importsOnlyTheJdkJacksonAndItsOwnPackage() throws IOException {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Finds the calls through which a key can reach a file, a socket or a device. A class needs no bytes for that, because
@@ -42,19 +43,20 @@ final class KeyExits {
             """);
 
     /** These write, serialize or send whatever they are given. */
-    private static final Pattern OUTPUT = anyOf("""
+    private static final Pattern OUTPUT =
+            anyOf("""
             io/raftkms/.*/DurableFiles.(create|replace|replaceUnforced|rewrite|copy)
             io/raftkms/.*/NewFiles.write\\w+
             io/raftkms/.*/SecretFile.create
             io/raftkms/.*/AdminJson.(bytes|text|compact)
             io/raftkms/.*/PrintedJson.text
-            com/fasterxml/jackson/.*[.](writeValue\\w*|valueToTree|convertValue)
+            %s/.*[.](writeValue\\w*|valueToTree|convertValue)
             java/nio/file/Files.(write\\w*|copy|newOutputStream|newBufferedWriter|newByteChannel)
             java/nio/channels/\\w+.write
             java/io/(FileOutputStream|FileWriter|RandomAccessFile).<init>
             java/io/OutputStream.write
             java/net/(\\w*Socket|http/\\w+)[.].*
-            """);
+            """.formatted(ObjectMapper.class.getPackageName().replace('.', '/')));
 
     /**
      * These classes use an output, but only for identity keys, public records or empty files, or to receive a key. The
