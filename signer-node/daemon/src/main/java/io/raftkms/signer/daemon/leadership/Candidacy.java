@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /// |   member against which nothing speaks signs with as many |                                                 |
 /// | otherwise                                                | no                                              |
 ///
-/// This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are in doubt
-/// never gets as far as Raft. [LeadershipPolicy] says what a member does that leads against a reason.
+/// This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files fail the
+/// start checks never gets as far as Raft. [LeadershipPolicy] says what a member does that leads against a reason.
 ///
 /// Nothing is signed while a witness alone has the newest entries. So it hurries: after the first leader it stands when
 /// none was heard for [FailoverBudget#witnessStands].
