@@ -36,6 +36,8 @@ public final class Json {
 
     private static JsonMapper.Builder builder(StreamReadConstraints limits) {
         return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
+                        // A node chooses the names in its answers, so they stay out of the JVM's string table.
+                        .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
                         .streamReadConstraints(limits)
                         .build())
                 .configureForJackson2()
