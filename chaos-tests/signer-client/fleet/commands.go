@@ -58,14 +58,16 @@ func (f *fleet) commands() {
 	write("chains.toml", strings.ReplaceAll(onMember("chain", "export"), "\nid = ", "\nmax_height = \"900000000\"\nid = "))
 	timed("chain apply, which changes all", 1, on("chain", "apply", "chains.toml", "--yes"))
 	timed("chain apply, which changes none", 1, on("chain", "apply", "chains.toml", "--yes"))
-	leader := f.leader()
-	follower := f.members[slices.IndexFunc(f.members, func(member *process) bool { return member != leader })]
-	follower.signal(syscall.SIGTERM)
-	await("the exit of "+follower.name, func() bool { return syscall.Kill(follower.pid, 0) != nil })
+	if f.leader() == a {
+		onMember("cluster", "transfer")
+	}
+	a.signal(syscall.SIGTERM)
+	await("the exit of "+a.name, func() bool { return syscall.Kill(a.pid, 0) != nil })
 	timed("a follower's start, until healthy", 1, func() {
-		follower.start()
-		await("the start of "+follower.name, func() bool { return strings.HasPrefix(follower.get("/healthz/member"), "healthy") })
+		a.start()
+		await("the start of "+a.name, func() bool { return strings.HasPrefix(a.get("/healthz/member"), "healthy") })
 	})
+	timed("chain missed, after that start", 1, on("chain", "missed"))
 	f.tally.take()
 }
 

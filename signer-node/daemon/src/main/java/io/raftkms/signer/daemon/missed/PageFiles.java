@@ -73,6 +73,23 @@ public final class PageFiles {
         static final Extent NONE = new Extent(0, Long.MAX_VALUE, Long.MIN_VALUE);
     }
 
+    /**
+     * What a chain's pages add up to. It only saves reading them again.
+     *
+     * @param read as in {@link #readNew}
+     */
+    record Sums(Map<String, Long> read, List<Stretch> stretches) {
+        static final Sums NONE = new Sums(Map.of(), List.of());
+
+        Sums {
+            read = Map.copyOf(read);
+            stretches = List.copyOf(stretches);
+            if (read.values().stream().anyMatch(bytes -> bytes < 0)) {
+                throw new IllegalArgumentException("an offset is negative");
+            }
+        }
+    }
+
     public PageFiles(Path directory, Clock clock) {
         this.directory = directory;
         this.clock = clock;
@@ -105,10 +122,7 @@ public final class PageFiles {
             if (size + line.length > MOST_BYTES) {
                 throw new IOException("the file of this day is full");
             }
-            if (!Files.exists(file)) {
-                DurableFiles.create(file, new byte[0]);
-            }
-            Files.write(file, line, StandardOpenOption.APPEND);
+            write(file, line, StandardOpenOption.APPEND);
             failing.remove(page.chainId());
         } catch (IOException e) {
             if (failing.add(page.chainId())) {
@@ -155,14 +169,64 @@ public final class PageFiles {
     /**
      * Offers the pages that were stored since the last call, a day at a time, the oldest day first.
      *
-     * @param read how many bytes of each file the reader has had; this call updates it
+     * @param read how many bytes of each day's file the reader has had; this call updates it
+     * @return the number of new bytes
      */
-    void readNew(String chainId, Map<Path, Long> read, Consumer<List<BlockPage>> reader) throws IOException {
-        List<Path> files = files(chainId, _ -> true);
-        read.keySet().retainAll(files);
-        for (Path file : files) {
-            read.put(file, readFrom(file, read.getOrDefault(file, 0L), chainId, reader));
+    long readNew(String chainId, Map<String, Long> read, Consumer<List<BlockPage>> reader) throws IOException {
+        List<String> days = newestDaysFirst().reversed().stream()
+                .map(day -> String.valueOf(day.getFileName()))
+                .toList();
+        read.keySet().retainAll(days);
+        long bytes = 0;
+        for (String day : days) {
+            long before = read.getOrDefault(day, 0L);
+            long after = readFrom(file(directory.resolve(day), chainId), before, chainId, reader);
+            read.put(day, after);
+            bytes += Math.abs(after - before);
         }
+        return bytes;
+    }
+
+    /** The newest sums that are intact. */
+    Sums sums(String chainId) {
+        try {
+            for (Path day : newestDaysFirst()) {
+                Optional<Sums> sums = readSums(sumsFile(day, chainId));
+                if (sums.isPresent()) {
+                    return sums.get();
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot list {}", directory, e);
+        }
+        return Sums.NONE;
+    }
+
+    private static Optional<Sums> readSums(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.ofNullable(AdminJson.read(in.readNBytes((int) MOST_BYTES), Sums.class));
+        } catch (IOException | IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Stores the sums beside the newest pages, so that they are deleted with that day. */
+    synchronized void store(String chainId, Sums sums) {
+        try {
+            List<Path> days = newestDaysFirst();
+            if (!days.isEmpty() && directory.toFile().getUsableSpace() >= RESERVED_BYTES) {
+                write(sumsFile(days.getFirst(), chainId), AdminJson.bytes(sums), StandardOpenOption.TRUNCATE_EXISTING);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot store the sums of chain {}", chainId, e);
+        }
+    }
+
+    private static void write(Path file, byte[] bytes, StandardOpenOption how) throws IOException {
+        if (!Files.exists(file)) {
+            DurableFiles.createPrivate(file);
+        }
+        Files.write(file, bytes, how);
     }
 
     /** Offers at least the pages in these gaps, the oldest day first. Skips what an earlier call has found to be elsewhere. */
@@ -296,5 +360,9 @@ public final class PageFiles {
 
     private static Path file(Path day, String chainId) {
         return day.resolve(URLEncoder.encode(chainId, StandardCharsets.UTF_8) + ".jsonl");
+    }
+
+    private static Path sumsFile(Path day, String chainId) {
+        return day.resolve(URLEncoder.encode(chainId, StandardCharsets.UTF_8) + ".sums");
     }
 }

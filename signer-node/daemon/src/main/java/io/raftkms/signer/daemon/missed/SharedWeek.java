@@ -9,7 +9,6 @@ import io.raftkms.signer.admin.api.Stretch;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +48,9 @@ final class SharedWeek {
     private static final int REPLY_BYTES = 128 * 1024;
     private static final int GAPS_IN_A_CALL = 500;
 
+    /** About an hour of one-second blocks. After a restart, only so many bytes of a chain's pages must be read again. */
+    private static final int MOST_UNSUMMED = 16 * 1024;
+
     /** If the disk hangs, further questions get no answer. */
     private static final int WAITING_QUESTIONS = 8;
 
@@ -65,12 +67,20 @@ final class SharedWeek {
     private record Asked(MemberId member, long to, long afterMs) {}
 
     private static final class Known {
-        final ChainWeek week = new ChainWeek(List.of());
-        final Map<Path, Long> read = new HashMap<>();
+        final ChainWeek week;
+        final Map<String, Long> read;
         final Set<Asked> inVain = new HashSet<>();
 
         /** Their causes can still change, so they are never added to the week that is kept. */
         final List<BlockPage> unstored = new ArrayList<>();
+
+        /** The bytes of pages that were read since the sums were stored. */
+        long unsummed;
+
+        Known(PageFiles.Sums stored) {
+            week = new ChainWeek(stored.stretches());
+            read = new HashMap<>(stored.read());
+        }
 
         List<Stretch.Gap> gapsFor(MemberId other, long sinceMs) {
             return week.gaps(sinceMs).stream()
@@ -142,9 +152,13 @@ final class SharedWeek {
 
     /** Returns whether this member's files could be read. */
     synchronized boolean readOwn(String chainId, long sinceMs) {
-        Known chain = known.computeIfAbsent(chainId, _ -> new Known());
+        Known chain = known.computeIfAbsent(chainId, _ -> new Known(files.sums(chainId)));
         try {
-            files.readNew(chainId, chain.read, chain.week::add);
+            chain.unsummed += files.readNew(chainId, chain.read, chain.week::add);
+            if (chain.unsummed >= MOST_UNSUMMED) {
+                files.store(chainId, new PageFiles.Sums(chain.read, chain.week.stretches()));
+                chain.unsummed = 0;
+            }
             return true;
         } catch (IOException _) {
             return false;

@@ -44,6 +44,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From the files of member a, and the answers of member b, to the report. Member c has no record. */
 class WeekTest {
@@ -306,7 +308,7 @@ class WeekTest {
         PageFiles files = new PageFiles(data, CLOCK);
         Path file = data.resolve("2026-01-08/chain-1.jsonl");
         String line = "\nnull\n" + Json.LENIENT.writeValueAsString(all.get(1));
-        Map<Path, Long> offsets = new HashMap<>();
+        Map<String, Long> offsets = new HashMap<>();
         List<BlockPage> read = new ArrayList<>();
         files.append(all.get(0));
         for (String part : List.of("", line.substring(0, 50), line.substring(50), "")) {
@@ -386,6 +388,37 @@ class WeekTest {
 
         nanos += Duration.ofSeconds(3).toNanos();
         assertThat(reports.report(() -> status)).isNotSameAs(first);
+    }
+
+    @Test
+    void aRestartedMemberReadsOnlyThePagesAfterItsSums() throws IOException {
+        List<BlockPage> pages = pages(1, 1, 3 * HOUR, during(HOUR, 60, MissReason.NODE_DOWN));
+        store("a", pages.subList(0, 300));
+        report(1);
+        Path file = data.resolve("a/2026-01-08/chain-1.jsonl");
+        Files.write(file, new byte[(int) Files.size(file)]);
+        store("a", pages.subList(300, pages.size()));
+
+        reports = null;
+
+        assertThat(report(1).chains())
+                .extracting(WeekReport.Chain::missed, WeekReport.Chain::voted)
+                .containsExactly(tuple(60L, 3L * HOUR - 60));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "{}", "{\"read\":{", "{\"read\":{\"2026-01-08\":-1},\"stretches\":[]}"})
+    void damagedSumsAreMadeAgainFromThePages(String damaged) throws IOException {
+        store("a", pages(1, 1, 3 * HOUR, during(HOUR, 60, MissReason.NODE_DOWN)));
+        WeekReport before = report(1);
+        Path sums = data.resolve("a/2026-01-08/chain-1.sums");
+        String intact = Files.readString(sums);
+        Files.writeString(sums, damaged);
+
+        reports = null;
+
+        assertThat(report(1)).isEqualTo(before);
+        assertThat(sums).hasContent(intact);
     }
 
     private WeekReport report(int chains) {
