@@ -121,7 +121,7 @@ final class DiskSweep {
         int failed = 1;
         try {
             failed = sweepAll(arguments);
-        } catch (Exception | AssertionError e) {
+        } catch (Exception | AssertionError | LinkageError e) {
             e.printStackTrace(System.out);
         } finally {
             Runtime.getRuntime().halt(failed == 0 ? 0 : 1);
