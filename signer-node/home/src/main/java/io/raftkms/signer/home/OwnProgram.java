@@ -63,12 +63,12 @@ public final class OwnProgram {
      * @param properties system properties, as {@code -Dname=value}
      */
     public static List<String> start(Path configuration, List<String> properties) {
-        return command("start", configuration, properties);
+        return command(properties, "start", "-c", configuration.toString());
     }
 
     /** Likewise, for {@code raftkms relay}. */
     public static List<String> relay(Path configuration) {
-        return command("relay", configuration, List.of());
+        return command(List.of(), "relay", "-c", configuration.toString());
     }
 
     /** The command line that starts this release, without a command. A launcher chooses the installed Java. */
@@ -77,9 +77,10 @@ public final class OwnProgram {
         return launcher == null ? program(List.of()) : List.of(launcher);
     }
 
-    private static List<String> command(String name, Path configuration, List<String> properties) {
-        List<String> command = program(properties);
-        command.addAll(List.of(name, "-c", configuration.toString()));
+    /** The command line of any command, with a member's flags and these further options of Java. */
+    public static List<String> command(List<String> options, String... arguments) {
+        List<String> command = program(options);
+        command.addAll(List.of(arguments));
         return command;
     }
 
@@ -141,6 +142,11 @@ public final class OwnProgram {
                         child -> listed(Long.toString(child.orElseThrow().parent())))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** The arguments of a process of this host; none if they cannot be read. */
+    public static List<String> argumentsOf(long pid) {
+        return listed(Long.toString(pid)).map(ListedProcess::arguments).orElse(List.of());
     }
 
     private static Optional<ListedProcess> listed(String process) {

@@ -15,6 +15,7 @@ import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.home.relay.SavedChains;
@@ -77,6 +78,11 @@ public record Doctor(Environment environment, PrintWriter err) {
                 findings.addAll(RelayChecks.of(relay.get(), environment.clock()));
                 findings.addAll(nodeKeys.findings(SavedChains.of(relay.get()).read()));
                 findings.add(new ClockCheck(SystemProgram::output).finding());
+                relay.get()
+                        .process()
+                        .writer()
+                        .flatMap(process -> compiler(process.pid()))
+                        .ifPresent(findings::add);
                 return new Report(findings, null);
             }
             configuration = ofMember.get();
@@ -173,7 +179,12 @@ public record Doctor(Environment environment, PrintWriter err) {
         List<Finding> findings = new ArrayList<>();
         findings.add(new ClockCheck(SystemProgram::output).finding());
         findings.addAll(MachineChecks.of(new ProcessLimits(Path.of("/"), process)));
+        running.flatMap(member -> compiler(member.pid())).ifPresent(findings::add);
         return findings;
+    }
+
+    private static Optional<Finding> compiler(long pid) {
+        return CompilerChoice.in(OwnProgram.argumentsOf(pid)).map(CompilerChoice::finding);
     }
 
     private static void add(List<Finding> findings, String check, CommandException failed) {
