@@ -52,12 +52,19 @@ public final class ProfileRun {
      *
      * @param arguments an empty directory, which gets the recordings {@code member}, {@code relay} and {@code status}
      */
-    public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
+    public static void main(String[] arguments) {
         // The JDK's HTTP server writes head and body separately, so Nagle's algorithm would delay every answer.
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        new ProfileRun(Path.of(arguments[0]).toAbsolutePath()).run();
-        // StartCommand's hooks stop the members.
-        System.exit(0);
+        int code = 1;
+        try {
+            new ProfileRun(Path.of(arguments[0]).toAbsolutePath()).run();
+            code = 0;
+        } catch (IOException | InterruptedException | ExecutionException | RuntimeException e) {
+            System.err.println("the training run failed: " + e);
+        } finally {
+            // The hooks of the members in this process would exit with 0.
+            Runtime.getRuntime().halt(code);
+        }
     }
 
     private void run() throws IOException, InterruptedException, ExecutionException {
