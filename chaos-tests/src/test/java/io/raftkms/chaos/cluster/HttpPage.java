@@ -57,6 +57,15 @@ public record HttpPage(HttpClient http, String host, int port) {
         }
     }
 
+    boolean answers() throws InterruptedException {
+        try {
+            get("/readyz");
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /** Whether the member reports that it leads. This asks no other member either. */
     boolean saysLeader() throws InterruptedException {
         return metrics().contains("\nraftkms_leader 1\n");

@@ -187,6 +187,11 @@ public final class Member {
         return ClusterStatus.parse(admin().get("/api/status"));
     }
 
+    /** Whether the member has started so far that its page answers, whatever it says. */
+    public boolean answers() throws InterruptedException {
+        return pages().answers();
+    }
+
     /** Whether the member reports that it would sign. This asks no other member. */
     public boolean saysReady() throws InterruptedException {
         return pages().saysReady();

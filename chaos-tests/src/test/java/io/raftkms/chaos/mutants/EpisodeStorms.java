@@ -24,13 +24,12 @@ final class EpisodeStorms extends Trial {
     /** Any number of signatures may pass, because chance decides when the faults meet. */
     private static final Limit LIMIT = new Limit(Integer.MAX_VALUE, Duration.ofMinutes(20));
 
-    private static final String OPTIONS =
-            "--seconds 20 --rate 10 --small-logs no --turbulence no --faults held_fsync,hung_logs,power_at_change";
+    private static final String OPTIONS = "--seconds 20 --rate 10 --small-logs no --turbulence no";
     private static final int SEEDS = 1_000_000;
 
     private final String options;
 
-    /** @param kind the options that choose the members and their changes */
+    /** @param kind the options that choose the members, their changes and the episodes */
     EpisodeStorms(String name, String kind) {
         super(name, "The members go through random storms: " + kind + " " + OPTIONS + ".", LIMIT);
         options = kind + " " + OPTIONS;

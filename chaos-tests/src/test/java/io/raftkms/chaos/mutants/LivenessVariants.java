@@ -24,7 +24,8 @@ final class LivenessVariants {
                                 CONSENSUS + "hello/PeerEvidence.java",
                                 ".filter(known -> known.startId().equals(start.startId()))",
                                 "")),
-                        new EpisodeStorms("episodes", "--members 3 --changes no"),
+                        // It needs a held fsync of peers.json. Among all episodes, 20 minutes can pass without one.
+                        new EpisodeStorms("held fsyncs", "--members 3 --changes no --faults held_fsync"),
                         Set.of(Finding.FINAL_EXIT)),
                 new Variant(
                         "trusts-members-file",
@@ -36,7 +37,9 @@ final class LivenessVariants {
                         "binds-before-commit",
                         "With a high threshold, a partner binds itself to an entry that can still be lost.",
                         earlyWithAnyThreshold(),
-                        new EpisodeStorms("episodes with 3 of 4 shares", "--members 4 --changes no"),
+                        new EpisodeStorms(
+                                "episodes with 3 of 4 shares",
+                                "--members 4 --changes no --faults held_fsync,hung_logs,power_at_change"),
                         Set.of(Finding.NO_SIGNATURE)));
     }
 

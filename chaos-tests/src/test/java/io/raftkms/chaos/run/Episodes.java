@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Plays each {@link Episode} of a storm. When an episode returns, all members are started and no call is held. */
@@ -35,8 +37,11 @@ final class Episodes {
     /** Most periodic fsyncs come once a second. */
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
-    /** A held fsync may keep a member from becoming ready. The rolling restart then goes on without waiting. */
-    private static final Duration RESTART = Duration.ofSeconds(20);
+    /** Until a member's page answers. A build without a class archive needs half a minute on a slow machine. */
+    private static final Duration START = Duration.ofSeconds(90);
+
+    /** A held fsync may keep a started member from becoming ready. The rolling restart then goes on without waiting. */
+    private static final Duration READY = Duration.ofSeconds(10);
 
     /** A held fsync may also keep a change from completing. It is released after this time. */
     private static final Duration CHANGE = Duration.ofSeconds(45);
@@ -80,15 +85,12 @@ final class Episodes {
     }
 
     private String heldFsync(Victim victim) throws IOException, InterruptedException {
-        List<String> chosen = victim.choose(cluster, random);
-        if (chosen.isEmpty()) {
+        Optional<String> held = holdSomeFsync(victim);
+        if (held.isEmpty()) {
             return "";
         }
-        String stalled = chosen.getFirst();
+        String stalled = held.get();
         try {
-            if (!holdSomeFsync(stalled)) {
-                return "";
-            }
             List<Member> others = new ArrayList<>(cluster.members());
             others.removeIf(member -> member.name().equals(stalled) || !member.isAlive());
             Collections.shuffle(others, random);
@@ -104,25 +106,42 @@ final class Episodes {
         return stalled;
     }
 
-    /** Tries the files in random order, because a member fsyncs some of them only with certain features. */
-    private boolean holdSomeFsync(String member) throws IOException, InterruptedException {
+    /**
+     * Tries the files in random order, because a member fsyncs some of them only with certain features. Only the leader
+     * fsyncs {@code peers.json} regularly, so the leader is tried after the victim.
+     *
+     * @return the member whose fsync is held
+     */
+    private Optional<String> holdSomeFsync(Victim victim) throws IOException, InterruptedException {
+        List<String> members = Stream.concat(
+                        victim.choose(cluster, random).stream().limit(1),
+                        Victim.LEADER.choose(cluster, random).stream())
+                .distinct()
+                .toList();
         List<String> files = new ArrayList<>(PERIODIC);
         Collections.shuffle(files, random);
         for (String file : files) {
-            machine(member).holdAt(new Moment(Call.FSYNC, file));
-            if (machine(member).awaitHeld(PERIOD)) {
-                out.println("holding the fsync of " + file + " on " + member);
-                return true;
+            for (String member : members) {
+                machine(member).holdAt(new Moment(Call.FSYNC, file));
+                if (machine(member).awaitHeld(PERIOD)) {
+                    out.println("holding the fsync of " + file + " on " + member);
+                    return Optional.of(member);
+                }
+                machine(member).letGo();
             }
         }
-        return false;
+        return Optional.empty();
     }
 
     /** Restarts a member as an operator does, who waits until it is ready and then a little longer. */
     private void restart(Member member) throws IOException, InterruptedException {
         cluster.stop(member.name());
         cluster.start(member.name());
-        long end = System.nanoTime() + RESTART.toNanos();
+        long end = System.nanoTime() + START.toNanos();
+        while (member.isAlive() && !member.answers() && System.nanoTime() < end) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        end = System.nanoTime() + READY.toNanos();
         while (member.isAlive() && !member.saysReady() && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
