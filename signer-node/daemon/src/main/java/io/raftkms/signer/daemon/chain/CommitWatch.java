@@ -182,6 +182,11 @@ public final class CommitWatch {
         return shared.budget().isOverloaded();
     }
 
+    /** Whether votes have waited before the last {@link #check}. That shows sooner than an overload. */
+    public boolean isYielding() {
+        return shared.budget().isYielding();
+    }
+
     public boolean mayReadSkipped() {
         return shared.budget().takeSpare();
     }

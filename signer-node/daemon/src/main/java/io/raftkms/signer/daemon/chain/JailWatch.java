@@ -70,9 +70,9 @@ public final class JailWatch {
     /**
      * Starts the reads that are due. Called every second by one thread.
      *
-     * @param overloaded if so, one record is read at most
+     * @param votesWait if so, one record is read at most
      */
-    public void check(List<ChainObservation> chains, boolean overloaded) {
+    public void check(List<ChainObservation> chains, boolean votesWait) {
         Set<Watched> watched = new HashSet<>();
         List<Runnable> due = new ArrayList<>();
         for (ChainObservation chain : chains) {
@@ -87,7 +87,7 @@ public final class JailWatch {
         }
         validators.keySet().retainAll(watched);
         Collections.shuffle(due);
-        due.stream().limit(overloaded ? 1 : MOST_READS).forEach(Runnable::run);
+        due.stream().limit(votesWait ? 1 : MOST_READS).forEach(Runnable::run);
     }
 
     /** Adds the current distances. Calls no node, and any thread may ask. */

@@ -44,6 +44,11 @@ final class ReadBudget {
         return overloaded.getAsBoolean();
     }
 
+    /** Whether votes have waited in the last round, or the leader is overloaded. */
+    synchronized boolean isYielding() {
+        return size == LEAST;
+    }
+
     /**
      * Called once in each round. A new leader reads every chain at once, with code that Java has not compiled yet. In an
      * overload, it first gets a few rounds for the votes that the election has delayed. Short terms share these rounds.
@@ -69,7 +74,7 @@ final class ReadBudget {
         share = size == LEAST ? Math.max(SMALLEST_SHARE, size / Math.max(1, chains)) : size;
         left = size;
         looks = chains / FollowerState.LOOK.toSeconds() + 1;
-        return size == LEAST;
+        return isYielding();
     }
 
     /** For a read of an old block, which gets only what the last round has left over. */

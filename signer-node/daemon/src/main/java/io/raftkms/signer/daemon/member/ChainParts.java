@@ -135,7 +135,7 @@ record ChainParts(
             missed.check();
             prepared.check();
             List<ChainObservation> observed = commits.uncountedObservations();
-            jail.check(observed, commits.isOverloaded());
+            jail.check(observed, commits.isYielding());
             upgrades.check(observed, commits.isOverloaded());
         });
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);

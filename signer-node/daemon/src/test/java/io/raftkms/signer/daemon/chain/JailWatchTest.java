@@ -22,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -286,6 +287,20 @@ class JailWatchTest {
                                 false,
                                 false,
                                 jailedInStaking == null)));
+    }
+
+    @Test
+    void readsOneRecordInARoundWhileVotesWait() {
+        List<KeyObservation> keys = Stream.of("AB", "CD", "EF")
+                .map(pair -> new KeyObservation(pair.repeat(20), true, 0.1, 100, 0, 0, 0, 0, false, 0, 1, 100))
+                .toList();
+        List<ChainObservation> chains =
+                List.of(new ChainObservation(CHAIN, height, 100L, false, null, false, null, keys, null, null));
+
+        watch.check(chains, true);
+        assertThat(node.queried).hasSize(1);
+        watch.check(chains, false);
+        assertThat(node.queried).hasSize(3);
     }
 
     private void hasParameters(String minSignedPerWindow) {
