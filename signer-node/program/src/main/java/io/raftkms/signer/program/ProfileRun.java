@@ -55,16 +55,8 @@ public final class ProfileRun {
     public static void main(String[] arguments) {
         // The JDK's HTTP server writes head and body separately, so Nagle's algorithm would delay every answer.
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        int code = 1;
-        try {
-            new ProfileRun(Path.of(arguments[0]).toAbsolutePath()).run();
-            code = 0;
-        } catch (IOException | InterruptedException | ExecutionException | RuntimeException e) {
-            System.err.println("the training run failed: " + e);
-        } finally {
-            // The hooks of the members in this process would exit with 0.
-            Runtime.getRuntime().halt(code);
-        }
+        TrainingCluster.runOrHalt(() -> new ProfileRun(Path.of(arguments[0]).toAbsolutePath()).run());
+        Runtime.getRuntime().halt(0);
     }
 
     private void run() throws IOException, InterruptedException, ExecutionException {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,6 +37,26 @@ final class TrainingCluster {
 
     private final Environment environment = Environment.ofProcess();
     private final Path home;
+
+    /** The steps of a training run. */
+    interface Steps {
+        void run() throws IOException, InterruptedException, ExecutionException;
+    }
+
+    /** Halts the process if the steps fail, because the hooks of the members in this process would exit with 0. */
+    static void runOrHalt(Steps steps) {
+        boolean done = false;
+        try {
+            steps.run();
+            done = true;
+        } catch (IOException | InterruptedException | ExecutionException | RuntimeException e) {
+            System.err.println("the training run failed: " + e);
+        } finally {
+            if (!done) {
+                Runtime.getRuntime().halt(1);
+            }
+        }
+    }
 
     /** @param home must not exist yet */
     TrainingCluster(Path home) throws IOException {

@@ -29,11 +29,12 @@ public final class TrainingRun {
      *
      * @param arguments a directory for the home, which must not exist yet; the caller removes it
      */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) {
         ProcessCommandLine.run("version");
         ProcessCommandLine.run("--help");
         ProcessCommandLine.run("relay", "--help");
-        run(new TrainingCluster(Path.of(arguments[0]).toAbsolutePath()));
+        TrainingCluster.runOrHalt(
+                () -> run(new TrainingCluster(Path.of(arguments[0]).toAbsolutePath())));
         // StartCommand's hooks stop the members.
         System.exit(0);
     }
