@@ -132,7 +132,17 @@ ensure_portable() {
   if [ ! -f "$tarball" ] || has_newer_source "$tarball" deploy; then
     step portable deploy/build/dist/package "$root/signer-node/target" "$version" || return
   fi
-  "$portable/bin/prepare"
+  "$portable/bin/prepare" --no-training
+}
+
+# Sets "raftkms" to the launcher that a benchmark measures: RAFTKMS, or else that of the portable release, with its AOT caches.
+choose_trained_launcher() {
+  if [ -z "${RAFTKMS:-}" ]; then
+    ensure_portable && "$portable/bin/prepare" --train || return
+    RAFTKMS=$portable/bin/raftkms
+  fi
+  raftkms=$(realpath "$RAFTKMS")
+  export RAFTKMS=$raftkms
 }
 
 # Sets "raftkms" to the launcher that a suite tests, also for the Java side: RAFTKMS_LAUNCHER, or else that of the portable release. The latter

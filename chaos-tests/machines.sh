@@ -155,6 +155,8 @@ make_network() {
   : >"$layer/etc/resolv.conf"
   : >"$layer/etc/machine-id"
   ln -s /dev/null "$layer/etc/systemd/system/console-getty.service"
+  # All hosts would train at once, on the same two cores.
+  ln -s /dev/null "$layer/etc/systemd/system/raftkms-training.service"
   # The setting of library.sh: for services, and for sudo and ssh.
   printf '%s\n' '[Manager]' 'DefaultEnvironment=RAFTKMS_USUAL_RPC_PORT=off' >"$layer/etc/systemd/system.conf.d/no-usual-rpc.conf"
   echo RAFTKMS_USUAL_RPC_PORT=off >"$layer/etc/environment"

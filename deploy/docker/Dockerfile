@@ -23,7 +23,7 @@ COPY native /opt/raftkms/native
 COPY bin /opt/raftkms/bin
 COPY deploy/docker/probe /opt/raftkms/bin/
 COPY lib /opt/raftkms/lib
-RUN /opt/raftkms/bin/prepare
+RUN /opt/raftkms/bin/prepare --train
 COPY LICENSE THIRD-PARTY.txt /opt/raftkms/
 
 # The member writes only to its home directory, so run the container with --read-only.

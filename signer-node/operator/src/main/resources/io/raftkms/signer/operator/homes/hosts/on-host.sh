@@ -357,25 +357,39 @@ update_relay() {
   echo "$(uname -n): the relay could not be updated in place, so it was restarted" >&2 || true
 }
 
-upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
-  local code deadline
+# A process uses only the AOT cache that exists at its start. Fails if there is nothing to wait for. A repair or a rollback does not wait.
+await_training() {
+  local deadline=$((SECONDS + 600))
+  running && systemctl -q is-active raftkms-training && [[ $name = :relay || $(own_health) = HEALTHY ]] || return
+  echo "$(uname -n): waiting a few minutes for the training run. To skip it, run there: systemctl stop raftkms-training" >&2 || true
+  while running && systemctl -q is-active raftkms-training && [ "$SECONDS" -lt "$deadline" ]; do sleep 1; done
+}
+
+# Prints the version. After a wait, it prints "waited" instead, and upgrade.sh checks the cluster again before it calls run_new_program.
+upgrade() { # deb|tarball SUM SECONDS; reads the package
+  local code
   code=$(systemctl show -p ExecMainStatus --value "$unit")
   install_package "$1" "$2"
   if ! running && [ "$code" -ge 20 ] && [ "$code" -le 29 ]; then
     fail_with_log "The package is installed, but $unit was not restarted, because it had refused to run for safety (exit code $code)."
   fi
+  if await_training; then echo waited; else run_new_program "$2" "$3"; fi
+}
+
+run_new_program() { # SUM SECONDS; prints the version
+  local deadline
   if [ "$name" = :relay ]; then
     update_relay
   else
-    launch "$3" restart
-    deadline=$((SECONDS + $3))
+    launch "$2" restart
+    deadline=$((SECONDS + $2))
     until [ "$(own_health)" = HEALTHY ]; do
       [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has exited."
-      [ "$SECONDS" -lt "$deadline" ] || fail_with_log "The member is not healthy after $3 s: $(own_health)."
+      [ "$SECONDS" -lt "$deadline" ] || fail_with_log "The member is not healthy after $2 s: $(own_health)."
       sleep 0.5
     done
   fi
-  echo "$2 $(invocation)" >"$notes/$unit.done"
+  echo "$1 $(invocation)" >"$notes/$unit.done"
   rm "$notes/$unit.unfinished"
   version
 }

@@ -5,6 +5,7 @@
 # then the leader. Before and after each member's restart, the script waits until the cluster is HEALTHY,
 # no member is behind, and there is no WARNING about a member's key.
 # On each running member's host, the new version first runs `raftkms config check`. If that fails, the member keeps its old version.
+# If a host trains its AOT caches, the script waits for up to ten minutes, so that the new process can use them.
 # The relays come last. They keep serving during `raftkms relay update`, and are restarted only where that command advises it.
 # A halted, paused or prepared chain does not block the upgrade.
 # If the cluster needs a member for every signature, as with 2 of 2 shares, the script warns you and still restarts that member.
@@ -125,13 +126,16 @@ done
 [ ${#members[@]} -ge 3 ] || say "With fewer than three members, nothing is signed during a restart."
 
 upgrade() { # HOST NAME TITLE
-  local version
+  local version failure="$3 was not upgraded, and no further host was changed. Fix the error and run the same command again, or roll back: $0 OLD-PACKAGE"
   if [ -n "$check" ]; then
     changed "would upgrade $3"
     return
   fi
-  version=$(feed "$1" "$2" upgrade "$kind" "$package_sum" "$patience" <"$package") ||
-    fail "$3 was not upgraded, and no further host was changed. Fix the error and run the same command again, or roll back: $0 OLD-PACKAGE"
+  version=$(feed "$1" "$2" upgrade "$kind" "$package_sum" "$patience" <"$package") || fail "$failure"
+  if [ "$version" = waited ]; then
+    await_cluster
+    version=$(ask "$1" "$2" run_new_program "$package_sum" "$patience") || fail "$failure"
+  fi
   if [ "$2" = :relay ]; then changed "$3: updated, $version"; else changed "$3: restarted, $version"; fi
 }
 
