@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"strconv"
@@ -21,6 +22,8 @@ var (
 	length    = flag.Duration("time", time.Minute, "length of the phase steady")
 	noRPC     = flag.Bool("no-rpc", false, "do not watch the chains")
 	basePort  = flag.Int("port", 21000, "the lowest port to use")
+
+	aloneOptions = flag.String("alone-options", "-XX:TieredStopAtLevel=4", "RAFTKMS_JAVA_OPTS of the member in the phase alone")
 )
 
 var phases = map[string]func(*fleet){
@@ -29,6 +32,7 @@ var phases = map[string]func(*fleet){
 	"restart":       (*fleet).restartAll,
 	"overload":      (*fleet).overload,
 	"failover":      (*fleet).failover,
+	"alone":         (*fleet).alone,
 	"second-signer": (*fleet).secondSigner,
 	"showcase":      (*fleet).showcase,
 	"commands":      (*fleet).commands,
@@ -143,6 +147,23 @@ func (f *fleet) restartAll() {
 		}
 	})
 	f.missNothing("restart of the leader", func() { f.restart(f.leader(), syscall.SIGTERM); settle() })
+}
+
+// Stands for a member on a host of its own, although such a host has a second processor for C2.
+func (f *fleet) alone() {
+	member := f.members[0]
+	if member == f.leader() {
+		member = f.members[1]
+	}
+	for _, p := range append(f.processes(), &process{pid: os.Getpid()}) {
+		check(exec.Command("taskset", "--all-tasks", "--cpu-list", "--pid", "0", strconv.Itoa(p.pid)).Run())
+	}
+	member.under = []string{"taskset", "--cpu-list", "1", "env", "RAFTKMS_JAVA_OPTS=" + *aloneOptions}
+	f.missNothing("restart of a follower on a processor of its own", func() { f.restart(member, syscall.SIGTERM) })
+	f.missNothing("that member leads", func() {
+		onMember("cluster", "transfer", "--to", member.name)
+		time.Sleep(*length)
+	})
 }
 
 func (f *fleet) failover() {

@@ -23,6 +23,7 @@ import (
 type process struct {
 	name  string
 	words []string
+	under []string // the command that runs the launcher, if any
 	http  int
 	pid   int
 }
@@ -155,7 +156,8 @@ func (s *site) kill() {
 func (p *process) start() {
 	log := must(os.OpenFile(p.name+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600))
 	defer log.Close()
-	child := exec.Command(os.Getenv("RAFTKMS"), p.words...)
+	line := slices.Concat(p.under, []string{os.Getenv("RAFTKMS")}, p.words)
+	child := exec.Command(line[0], line[1:]...)
 	child.Stdout, child.Stderr = log, log
 	check(child.Start())
 	p.pid = child.Process.Pid
