@@ -237,6 +237,8 @@ class OldStateLifecycle {
         Path before = cluster.homes().resolveSibling("before");
         Workplace.copy(data(), before);
         b.start();
+        // Until its timeout, member a still says that it leads. After a signature, the leader has a majority.
+        sign();
         // Member a lost leadership while it was alone. It has to lead again: what only the leader knows, the others
         // hear once a second.
         cluster.transferTo(cluster.member("a"));
