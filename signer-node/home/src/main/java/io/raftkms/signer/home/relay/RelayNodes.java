@@ -161,7 +161,10 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
 
     /** Whether one of the nodes listens for its signer on this loopback port. */
     public boolean dials(int port) {
-        return nodes.stream().anyMatch(node -> loopbackPort(node).equals(Optional.of(port)));
+        // Each RPC read asks this, so only the nodes with that port get their host parsed.
+        return nodes.stream()
+                .filter(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port)
+                .anyMatch(node -> loopbackPort(node).isPresent());
     }
 
     /** One for each mistake, and for each chain that is not served. */
