@@ -23,7 +23,8 @@ COPY native /opt/raftkms/native
 COPY bin /opt/raftkms/bin
 COPY deploy/docker/probe /opt/raftkms/bin/
 COPY lib /opt/raftkms/lib
-RUN /opt/raftkms/bin/prepare --train
+# A small or emulated builder may be unable to train. The image also works without AOT caches.
+RUN /opt/raftkms/bin/prepare --no-training && { /opt/raftkms/bin/prepare --train || true; }
 COPY LICENSE THIRD-PARTY.txt /opt/raftkms/
 
 # The member writes only to its home directory, so run the container with --read-only.

@@ -10,9 +10,7 @@ import org.jspecify.annotations.NullMarked;
 enum CompilerChoice {
     OPTIMIZING("optimizing", "C2, with the profiles of the AOT cache"),
     NO_ROOM("no-room", "C1 only, because the host was too small or too busy at the start"),
-    NO_CACHE(
-            "no-cache",
-            "C1 only, because there was no AOT cache at the start; see docs/reference/performance.md#aot-caches"),
+    NO_CACHE("no-cache", "there was no AOT cache at the start; see docs/reference/performance.md#aot-caches"),
     OWN_OPTIONS(
             "own-options", "no AOT cache, because RAFTKMS_JAVA_OPTS or Java's own variables set options of the JVM");
 
